@@ -2,14 +2,13 @@ package dev.freno.cli;
 
 import dev.freno.cli.change.Change;
 import dev.freno.cli.change.ChangeRun;
-import dev.freno.cli.change.DatabaseUrl;
-import dev.freno.cli.change.Login;
+import dev.freno.cli.login.DatabaseFlags;
+import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.client.walk.Task;
 import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -41,11 +41,8 @@ final class ChangeCommand extends FrenoCommand {
     private static final int INTERRUPTED = 130;
     private static final Duration LEAST_LAG = Duration.ofMillis(20);
 
-    @Option(
-            names = "--database",
-            paramLabel = "URL",
-            description = "For example mysql://job@db1/shop or postgresql://job@db1/shop (default: $DATABASE_URL).")
-    private String database = "";
+    @Mixin
+    private DatabaseFlags database = new DatabaseFlags();
 
     @Option(names = "--delete-from", paramLabel = "TABLE", description = "Delete rows from this table.")
     private @Nullable String deleteFrom;
@@ -168,7 +165,7 @@ final class ChangeCommand extends FrenoCommand {
         Change change;
         DatabaseUrl url;
         try {
-            url = url();
+            url = database.url();
             change = change(url);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
@@ -194,22 +191,6 @@ final class ChangeCommand extends FrenoCommand {
             boolean isDone = run.run();
             return isInterrupted[0] && !isDone ? INTERRUPTED : FINE;
         }
-    }
-
-    private DatabaseUrl url() {
-        String text = database.isEmpty() ? System.getenv().getOrDefault("DATABASE_URL", "") : database;
-        if (text.isEmpty()) {
-            throw new IllegalArgumentException("--database is missing, such as --database postgresql://job@db1/shop");
-        }
-        DatabaseUrl url = DatabaseUrl.parse(text);
-        if (!database.isEmpty() && (!url.password().isEmpty() || url.options().containsKey("password"))) {
-            throw new IllegalArgumentException(
-                    "everybody on this machine can see a password in a command line. Put the address into"
-                            + " DATABASE_URL, or the password into "
-                            + url.kind().passwordPlaces());
-        }
-        return new Login(System.getenv(), Path.of(System.getProperty("user.home")), System.getProperty("user.name"))
-                .complete(url);
     }
 
     private Change change(DatabaseUrl url) {

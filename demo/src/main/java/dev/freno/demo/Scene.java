@@ -1,6 +1,6 @@
 package dev.freno.demo;
 
-import dev.freno.cli.change.DatabaseUrl;
+import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.client.walk.Task;
 import dev.freno.lab.DatabaseCluster;
 import dev.freno.lab.DatabaseServer;

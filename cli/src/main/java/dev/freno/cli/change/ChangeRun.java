@@ -1,5 +1,7 @@
 package dev.freno.cli.change;
 
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.client.Answer;
 import dev.freno.client.Freno;
@@ -66,7 +68,7 @@ public final class ChangeRun {
         try {
             database = database.loggedIn();
         } catch (SQLException refused) {
-            throw explained(refused);
+            throw database.explain(refused);
         }
     }
 
@@ -104,22 +106,12 @@ public final class ChangeRun {
             }
             return job.run(service(guard.service()), guard.store(), () -> null);
         } catch (SQLException refused) {
-            throw explained(refused);
+            throw database.explain(refused);
         } catch (NotPermittedException | IllegalArgumentException | IllegalStateException wrong) {
             throw new IOException(wrong.getMessage(), wrong);
         } catch (InterruptedException stopped) {
             return false;
         }
-    }
-
-    private IOException explained(SQLException refused) {
-        return new IOException(
-                database.url().server().host() + ": " + SqlFailure.of(refused).message()
-                        + (Database.isLogin(refused)
-                                ? "\nThe password comes from "
-                                        + database.url().kind().passwordPlaces()
-                                : ""),
-                refused);
     }
 
     /** With the token that all jobs have in their environment; a login can also be in the address. */

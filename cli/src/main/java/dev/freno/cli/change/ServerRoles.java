@@ -1,5 +1,7 @@
 package dev.freno.cli.change;
 
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.client.walk.Sql;
 import dev.freno.client.walk.SqlFailure;
 import dev.freno.core.store.InstanceKey;

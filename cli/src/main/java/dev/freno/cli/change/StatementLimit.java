@@ -1,5 +1,6 @@
 package dev.freno.cli.change;
 
+import dev.freno.cli.login.Database;
 import dev.freno.client.walk.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;

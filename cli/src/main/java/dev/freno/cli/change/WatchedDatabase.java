@@ -1,5 +1,7 @@
 package dev.freno.cli.change;
 
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Words;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;

@@ -3,6 +3,8 @@ package dev.freno.cli.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.client.walk.Sessions;
 import dev.freno.client.walk.Sql;
 import dev.freno.client.walk.SqlFailure;

@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.login;
 
 import dev.freno.server.net.DriverSockets;
 import java.io.ByteArrayOutputStream;

@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.login;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

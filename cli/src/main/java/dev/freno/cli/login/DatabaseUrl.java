@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.login;
 
 import dev.freno.core.store.InstanceKey;
 import java.net.URLDecoder;
@@ -38,7 +38,7 @@ public record DatabaseUrl(Kind kind, Map<String, String> settings) {
 
         private final String store;
         /** The section of the configuration that has them. */
-        final String section;
+        public final String section;
 
         final String driver;
         private final int port;

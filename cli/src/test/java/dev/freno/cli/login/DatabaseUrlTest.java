@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

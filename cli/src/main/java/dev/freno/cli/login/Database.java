@@ -1,8 +1,10 @@
-package dev.freno.cli.change;
+package dev.freno.cli.login;
 
 import dev.freno.client.walk.Sql;
+import dev.freno.client.walk.SqlFailure;
 import dev.freno.core.store.InstanceKey;
 import java.io.Console;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -23,9 +25,9 @@ import java.util.stream.Stream;
  *
  * @param url with the account
  */
-record Database(DatabaseUrl url) {
+public record Database(DatabaseUrl url) {
     /** MySQL's PREFERRED, which its driver does not have: encrypted if the server can do that. */
-    static final String PREFER = "prefer";
+    public static final String PREFER = "prefer";
 
     private static final Duration CONNECT = Duration.ofSeconds(5);
 
@@ -37,10 +39,10 @@ record Database(DatabaseUrl url) {
     private static final Pattern OTHER_DATE_STYLE = Pattern.compile("(SQL|Postgres|German), (?<order>DMY|MDY|YMD)");
 
     private static final int UNKNOWN_STATEMENT_IN_MYSQL = 1064;
-    static final int MISSING_RIGHT_IN_MYSQL = 1227;
+    public static final int MISSING_RIGHT_IN_MYSQL = 1227;
 
     /** Shows the name of the group whose members replicate from each other. */
-    static final String GROUP = "SHOW VARIABLES LIKE 'group_replication_group_name'";
+    public static final String GROUP = "SHOW VARIABLES LIKE 'group_replication_group_name'";
 
     /** What PostgreSQL's driver reports if the server wants a password and there is none. */
     private static final String NO_PASSWORD = "08004";
@@ -54,12 +56,12 @@ record Database(DatabaseUrl url) {
      * A session as the database's own program would have it. On PostgreSQL, nothing may be set on it that outlives a
      * transaction: behind a pooler, others get it next.
      */
-    Connection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         return connect(url.server());
     }
 
     /** Another server with the same account. */
-    Connection connect(InstanceKey server) throws SQLException {
+    public Connection connect(InstanceKey server) throws SQLException {
         return connect(server, url.options());
     }
 
@@ -108,7 +110,7 @@ record Database(DatabaseUrl url) {
     }
 
     /** Whether the server refuses the account or its password. */
-    static boolean isLogin(SQLException failure) {
+    public static boolean isLogin(SQLException failure) {
         return String.valueOf(failure.getSQLState()).startsWith("28");
     }
 
@@ -117,7 +119,7 @@ record Database(DatabaseUrl url) {
      * wants a password and none was found, it asks for one in the terminal.
      */
     @SuppressWarnings("SystemConsoleNull") // there is none outside of a terminal: the check only knows JDK 22 to 24
-    Database loggedIn() throws SQLException {
+    public Database loggedIn() throws SQLException {
         try {
             return reached();
         } catch (SQLException refused) {
@@ -132,6 +134,16 @@ record Database(DatabaseUrl url) {
             }
             return new Database(url.with("password", new String(password))).reached();
         }
+    }
+
+    /** Turns an error of the server into a message for the user. */
+    public IOException explain(SQLException refused) {
+        return new IOException(
+                url.server().host() + ": " + SqlFailure.of(refused).message()
+                        + (isLogin(refused)
+                                ? "\nThe password comes from " + url.kind().passwordPlaces()
+                                : ""),
+                refused);
     }
 
     private Database reached() throws SQLException {
@@ -173,7 +185,7 @@ record Database(DatabaseUrl url) {
      * Whether all these servers encrypt sessions, and may accept no others. PostgreSQL's driver makes use of that if
      * nothing else is said.
      */
-    boolean isEncrypted(List<InstanceKey> replicas) {
+    public boolean isEncrypted(List<InstanceKey> replicas) {
         if (url.kind() != DatabaseUrl.Kind.POSTGRESQL
                 || !List.of("", "allow", PREFER).contains(url.setting("sslmode"))) {
             return false;
@@ -194,7 +206,7 @@ record Database(DatabaseUrl url) {
      * Where the job works, for example: shop on db1:5433, schema sales (PostgreSQL 17.5). The usual port and schema are
      * left out.
      */
-    String title(Connection connection) throws SQLException {
+    public String title(Connection connection) throws SQLException {
         InstanceKey server = url.server();
         String schema =
                 url.kind() == DatabaseUrl.Kind.POSTGRESQL ? Sql.text(connection, "SELECT current_schema()") : "";
@@ -207,7 +219,7 @@ record Database(DatabaseUrl url) {
     }
 
     /** Why a job may see too few rows of a table, as a sentence; empty if PostgreSQL shows it all. */
-    String hiddenRows(Connection connection, String table) throws SQLException {
+    public String hiddenRows(Connection connection, String table) throws SQLException {
         if (url.kind() == DatabaseUrl.Kind.MYSQL) {
             return "";
         }
@@ -218,7 +230,7 @@ record Database(DatabaseUrl url) {
     }
 
     /** Whether the account may count the sessions that are at work. */
-    boolean seesSessions(Connection connection) throws SQLException {
+    public boolean seesSessions(Connection connection) throws SQLException {
         if (url.kind() == DatabaseUrl.Kind.POSTGRESQL) {
             return "t".equals(Sql.text(connection, "SELECT pg_has_role('pg_read_all_stats', 'usage')"));
         }
@@ -234,7 +246,7 @@ record Database(DatabaseUrl url) {
      * Whether the account may read how far this server is. Without GTIDs, MySQL wants a right for that. One that does
      * not answer may allow it.
      */
-    boolean seesPosition(InstanceKey server) {
+    public boolean seesPosition(InstanceKey server) {
         try (Connection connection = connect(server)) {
             return isMariaDb(connection)
                     || Sql.text(connection, "SELECT @@global.gtid_mode").startsWith("ON")
@@ -244,12 +256,12 @@ record Database(DatabaseUrl url) {
         }
     }
 
-    static boolean isMariaDb(Connection connection) throws SQLException {
+    public static boolean isMariaDb(Connection connection) throws SQLException {
         return connection.getMetaData().getDatabaseProductName().equals("MariaDB");
     }
 
     /** The value of what {@code SHOW … LIKE} finds; empty if there is nothing. */
-    static String value(Connection connection, String show) throws SQLException {
+    public static String value(Connection connection, String show) throws SQLException {
         return Sql.rows(connection, show).stream()
                 .map(row -> row.getOrDefault("value", ""))
                 .findFirst()
@@ -257,7 +269,7 @@ record Database(DatabaseUrl url) {
     }
 
     /** The answer to a statement that older servers know by another name. */
-    static List<Map<String, String>> rows(Connection connection, String sql, String before) throws SQLException {
+    public static List<Map<String, String>> rows(Connection connection, String sql, String before) throws SQLException {
         try {
             return Sql.rows(connection, sql);
         } catch (SQLException refused) {

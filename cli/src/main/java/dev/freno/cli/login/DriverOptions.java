@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.login;
 
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -73,6 +73,18 @@ final class Dependence {
         return causes.isEmpty() ? "" : causes.get(0) + " can change other rows of " + table;
     }
 
+    /** Whether a condition reads only tables other than the one that the job changes, and no view. */
+    boolean readsOnlyOtherTables(String table, Template condition) throws SQLException {
+        for (Template.Use use : condition.tables()) {
+            String other = fullName(use.table());
+            if (!Sql.text(connection, isPostgres ? SHARED : MYSQL_SHARED, fullName(table), other)
+                    .isEmpty()) {
+                return false;
+            }
+        }
+        return !condition.tables().isEmpty();
+    }
+
     /**
      * Refuses what would read other values in each chunk.
      *

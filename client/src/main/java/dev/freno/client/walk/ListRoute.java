@@ -71,7 +71,11 @@ final class ListRoute implements Route {
         this.dialect = dialect;
         this.sessions = sessions;
         this.saved = saved;
-        this.versions = matching.reason().isEmpty()
+        // A cart is unchanged when somebody orders it. Only the condition shows that the cart has to stay.
+        boolean testsEachRow = matching.reason().isEmpty()
+                || new Dependence(connection, dialect)
+                        .readsOnlyOtherTables(work.key().table(), Template.of(connection, matching.where()));
+        this.versions = testsEachRow
                 ? List.of()
                 : dialect.versions(connection, work.key().table());
     }

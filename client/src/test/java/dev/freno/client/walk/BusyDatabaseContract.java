@@ -1,0 +1,31 @@
+package dev.freno.client.walk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+
+/** Jobs on tables that an application writes to between their chunks. */
+abstract class BusyDatabaseContract extends BusyDatabase {
+    void createCartsAndOrders() throws SQLException {
+        sql(
+                "CREATE TABLE carts (id INT PRIMARY KEY)",
+                "CREATE TABLE orders (id INT PRIMARY KEY, cart_id INT,"
+                        + " FOREIGN KEY (cart_id) REFERENCES carts (id) ON DELETE CASCADE)",
+                "INSERT INTO carts SELECT n FROM numbers");
+    }
+
+    /** Carts that were ordered while the job ran were deleted, and the cascade deleted their orders. */
+    @Test
+    void delete_whenARowIsInUseAgain_keepsTheRow() throws SQLException {
+        createCartsAndOrders();
+        Walk job = run(new Task.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
+        firstChunk(job);
+        sql("INSERT INTO orders SELECT id, id FROM carts ORDER BY id DESC LIMIT 10");
+
+        finish(job);
+
+        assertThat(count("orders")).isEqualTo(10);
+        assertThat(count("carts")).isEqualTo(10);
+    }
+}

@@ -84,7 +84,15 @@ final class StatementCheck {
     static Work work(Connection connection, Dialect dialect, Task.Statements task) throws SQLException {
         List<Template> statements = new ArrayList<>();
         for (String text : task.text()) {
-            statements.add(Template.of(connection, text));
+            statements.addAll(Template.of(connection, text).parts());
+        }
+        if (statements.isEmpty()) {
+            throw new IllegalArgumentException("a job needs a statement");
+        }
+        for (Template statement : statements) {
+            if (statement.is(0, "SET") && !isChunkSetting(statement)) {
+                throw refusal(statement, "a job cannot execute this. Write the value into the statement that uses it");
+            }
         }
         Template last = statements.get(statements.size() - 1);
         PrimaryKey key = PrimaryKey.of(connection, dialect, task.table() == null ? changed(last) : task.table());
@@ -102,6 +110,10 @@ final class StatementCheck {
         }
         List<String> tables = new ArrayList<>();
         for (Template statement : statements) {
+            if (statement.is(0, "SET")) {
+                tables.add(key.table());
+                continue;
+            }
             int into = statement.find(0, "INTO") + 1;
             String written = into > statement.tokens.size()
                     ? changed(statement)
@@ -121,6 +133,13 @@ final class StatementCheck {
         return rows == null
                 ? new Work(key, statements, tables, null)
                 : Work.of(connection, dialect, key, copies, tables, rows);
+    }
+
+    /** Whether a {@code SET} of PostgreSQL ends with the transaction of a chunk, and changes the meaning of no name. */
+    private static boolean isChunkSetting(Template set) {
+        return set.syntax.isPostgres
+                && set.is(1, "LOCAL")
+                && !set.has(Set.of("SEARCH_PATH", "SCHEMA", "ROLE", "AUTHORIZATION"));
     }
 
     /**
@@ -147,10 +166,8 @@ final class StatementCheck {
      * @throws SQLException if a statement is wrong
      */
     private @Nullable RowChange check(List<Template> statements) throws SQLException {
-        List<Template> parts = statements.stream()
-                .flatMap(statement -> statement.parts().stream())
-                .filter(part -> !part.is(0, "SET"))
-                .toList();
+        List<Template> parts =
+                statements.stream().filter(part -> !part.is(0, "SET")).toList();
         if (parts.isEmpty()) {
             throw new IllegalArgumentException("a job needs a statement");
         }
@@ -164,7 +181,7 @@ final class StatementCheck {
             checkOnce(part, limited);
             byChance += parts.size() > 1 && isByChance(part) ? 1 : 0;
             Set<Use> own = part.changed();
-            rows = parts.size() == 1 && own.equals(limited) ? RowChange.of(part, key) : null;
+            rows = statements.size() == 1 && own.equals(limited) ? RowChange.of(part, key) : null;
             own.forEach(use -> changed.add(use.table()));
             part.tables().stream()
                     .filter(use -> !own.contains(use) && !limited.contains(use) && !part.is(use.at() - 1, "INTO"))

@@ -225,7 +225,7 @@ record Work(
         for (int i = 0; i < its.size(); i++) {
             Template statement = its.get(i);
             int changed = execute(connection, statement, rows);
-            first = i == 0 ? changed : first;
+            first = i == 0 || its.get(i - 1).is(0, "SET") ? changed : first;
             if (changed > most && isOwn(i)) {
                 refuse(connection, statement, rows, changed);
             }

@@ -1,8 +1,10 @@
 package dev.freno.client.walk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Jobs on tables that an application writes to between their chunks. */
@@ -27,5 +29,17 @@ abstract class BusyDatabaseContract extends BusyDatabase {
 
         assertThat(count("orders")).isEqualTo(10);
         assertThat(count("carts")).isEqualTo(10);
+    }
+
+    /** The SET statements were dropped, and the whole column became NULL. */
+    @Test
+    void statements_whenASetWouldBeDropped_areRefused() throws SQLException {
+        sql("CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(9))", "INSERT INTO notes VALUES (1, 'old')");
+        String set = this instanceof BusyDatabasePostgresIT ? "SET search_path = other" : "SET @body = 'new'";
+        Task task = new Task.Statements(null, List.of(set + "; UPDATE notes SET body = NULL WHERE {chunk}"));
+
+        assertThatIllegalArgumentException().isThrownBy(() -> finish(run(task))).withMessageContaining(set);
+
+        assertThat(count("notes WHERE body = 'old'")).isOne();
     }
 }

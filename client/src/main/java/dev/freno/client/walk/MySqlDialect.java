@@ -71,7 +71,7 @@ final class MySqlDialect implements Dialect {
                 .toList();
     }
 
-    private static String quoted(String name) {
+    static String quoted(String name) {
         return "`" + name.replace("`", "``") + "`";
     }
 
@@ -80,12 +80,12 @@ final class MySqlDialect implements Dialect {
         return names(table).stream().map(MySqlDialect::quoted).collect(Collectors.joining("."));
     }
 
-    private static String catalog(Connection connection, String table) throws SQLException {
+    static String catalog(Connection connection, String table) throws SQLException {
         List<String> names = names(table);
         return names.size() < 2 ? connection.getCatalog() : names.get(0);
     }
 
-    private static String name(String table) {
+    static String name(String table) {
         List<String> names = names(table);
         return names.get(names.size() - 1);
     }

@@ -141,6 +141,9 @@ record Work(
         }
         Dependence dependence = new Dependence(connection, dialect);
         String set = rows.set();
+        if (!copies.isEmpty()) {
+            new MoveCheck(connection, dialect).check(key.table(), rows.from(), where);
+        }
         if (set == null) {
             dependence.checkClearing(key.table());
         } else {

@@ -42,4 +42,20 @@ abstract class BusyDatabaseContract extends BusyDatabase {
 
         assertThat(count("notes WHERE body = 'old'")).isOne();
     }
+
+    /** The cascade deleted the orders of the moved carts, and no table had a copy. */
+    @Test
+    void move_whenChildrenWouldBeDeleted_isRefused() throws SQLException {
+        createCartsAndOrders();
+        sql("CREATE TABLE old_carts (id INT)", "INSERT INTO orders VALUES (1, 900)");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(run(new Task.Delete("carts", "id > 500", "old_carts"))))
+                .withMessageContaining("INSERT INTO old_orders");
+
+        assertThat(count("carts")).isEqualTo(1_000);
+        assertThat(finish(run(new Task.Delete("carts", "id <= 500", "old_carts")))
+                        .changed())
+                .isEqualTo(500);
+    }
 }

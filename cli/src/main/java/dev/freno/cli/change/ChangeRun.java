@@ -27,6 +27,8 @@ public final class ChangeRun {
     private static final long LOOK_MILLIS = 1_000;
     private static final long REPLICAS_SECONDS = 60;
     private static final long SILENT_SECONDS = 5;
+    private static final String STARTS_OVER =
+            "There is no checkpoint: the same command would start at the first row, and change rows a second time.";
 
     private final Change change;
     private final long typedNanos;
@@ -147,13 +149,15 @@ public final class ChangeRun {
                 walk.report();
                 return true;
             } catch (InterruptedException stopped) {
-                view.end("The same command continues from here.");
+                view.end(walk.canResume() ? "The same command continues from here." : STARTS_OVER);
                 if (newcomer != null) {
                     throw new IllegalStateException(newcomer, stopped);
                 }
                 return false;
             } catch (SQLException failed) {
-                view.end(loop.hasChanged() ? "When that is fixed, the same command continues from here." : "");
+                String next =
+                        walk.canResume() ? "When that is fixed, the same command continues from here." : STARTS_OVER;
+                view.end(loop.hasChanged() ? next : "");
                 throw failed;
             } catch (IllegalStateException failed) {
                 view.end(""); // its message says what to do first

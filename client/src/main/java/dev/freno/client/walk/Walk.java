@@ -401,6 +401,12 @@ public final class Walk implements AutoCloseable {
                         cause));
     }
 
+    /** Whether another run after a stop changes no row a second time. */
+    public boolean canResume() {
+        Ground planned = ground;
+        return planned == null || planned.saved() != null || planned.work().isRepeatable();
+    }
+
     /** Whether the rows are gone afterwards, so that none of them can match. */
     public boolean isDelete() {
         return ground().work().isDelete();

@@ -58,4 +58,18 @@ abstract class BusyDatabaseContract extends BusyDatabase {
                         .changed())
                 .isEqualTo(500);
     }
+
+    /** The last line said that the same command continues. That command changed the first rows a second time. */
+    @Test
+    void update_withoutTheRightToCreateACheckpoint_cannotResume() throws SQLException {
+        sql(
+                "CREATE TABLE counters (id INT PRIMARY KEY, n INT)",
+                "INSERT INTO counters SELECT n, 0 FROM numbers",
+                "GRANT SELECT, UPDATE ON counters TO busy_job");
+        Walk job = run(new Task.Update("counters", "n = n + 1", "true"), as(JOB));
+
+        firstChunk(job);
+
+        assertThat(job.canResume()).isFalse();
+    }
 }

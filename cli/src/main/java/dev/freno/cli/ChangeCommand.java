@@ -5,7 +5,7 @@ import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.login.DatabaseFlags;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
-import dev.freno.client.walk.Task;
+import dev.freno.client.change.plan.Task;
 import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

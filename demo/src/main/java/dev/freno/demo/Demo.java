@@ -8,7 +8,7 @@ import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.terminal.Colour;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.client.Freno;
-import dev.freno.client.walk.Task;
+import dev.freno.client.change.plan.Task;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FreePorts;
 import dev.freno.lab.LabServer;

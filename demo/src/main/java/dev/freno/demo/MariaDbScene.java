@@ -2,7 +2,7 @@ package dev.freno.demo;
 
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
-import dev.freno.client.walk.Task;
+import dev.freno.client.change.plan.Task;
 import dev.freno.lab.LabCluster;
 import dev.freno.lab.LabConfig;
 import dev.freno.lab.TrueLag;

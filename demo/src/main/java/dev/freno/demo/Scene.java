@@ -1,7 +1,7 @@
 package dev.freno.demo;
 
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.walk.Task;
+import dev.freno.client.change.plan.Task;
 import dev.freno.lab.DatabaseCluster;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.FaultProxy;

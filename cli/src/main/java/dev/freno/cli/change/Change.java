@@ -1,6 +1,6 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.walk.Task;
+import dev.freno.client.change.plan.Task;
 import dev.freno.core.store.InstanceKey;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

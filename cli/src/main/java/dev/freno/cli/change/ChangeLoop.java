@@ -2,10 +2,10 @@ package dev.freno.cli.change;
 
 import dev.freno.client.Freno;
 import dev.freno.client.Throttler;
-import dev.freno.client.walk.Patience;
-import dev.freno.client.walk.SqlFailure;
-import dev.freno.client.walk.Step;
-import dev.freno.client.walk.Walk;
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.RetryPolicy;
+import dev.freno.client.change.Step;
+import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -16,11 +16,11 @@ final class ChangeLoop {
     private static final Duration HELD_PAUSE = Duration.ofSeconds(10);
 
     private final Change change;
-    private final Walk walk;
+    private final ChangeJob walk;
     private final JobSessions sessions;
     private final ChangeView view;
     private final Throttler throttler;
-    private final Patience patience = new Patience();
+    private final RetryPolicy patience = new RetryPolicy();
 
     /** How many rows matched at the beginning; negative while that is not known. */
     private volatile long matching = -1;
@@ -30,7 +30,7 @@ final class ChangeLoop {
 
     private boolean hasChanged;
 
-    ChangeLoop(Change change, Walk walk, JobSessions sessions, ChangeView view, Freno freno, String store) {
+    ChangeLoop(Change change, ChangeJob walk, JobSessions sessions, ChangeView view, Freno freno, String store) {
         this.change = change;
         this.walk = walk;
         this.sessions = sessions;
@@ -104,7 +104,7 @@ final class ChangeLoop {
     private void count() {
         try {
             for (Duration next = FIRST_COUNT_PAUSE; ; next = next.multipliedBy(2)) {
-                Walk.Count count = walk.count();
+                ChangeJob.Count count = walk.count();
                 if (count == null) {
                     return;
                 }
@@ -132,7 +132,7 @@ final class ChangeLoop {
         if (matching < 0 || changed >= matching || dependsOnItself || walk.ages()) {
             return;
         }
-        Walk.Count now;
+        ChangeJob.Count now;
         try {
             now = walk.count();
         } catch (SQLException failed) {

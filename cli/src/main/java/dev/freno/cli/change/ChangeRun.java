@@ -7,10 +7,10 @@ import dev.freno.client.Answer;
 import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
-import dev.freno.client.walk.Patience;
-import dev.freno.client.walk.Sql;
-import dev.freno.client.walk.SqlFailure;
-import dev.freno.client.walk.Walk;
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.RetryPolicy;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -122,9 +122,12 @@ public final class ChangeRun {
         return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
     }
 
-    private Walk walk(JobSessions sessions, @Nullable String name) {
-        return new Walk(
-                change.task(), new Walk.Options(name, typedNanos, change.pace().chunk()), sessions, view::say);
+    private ChangeJob walk(JobSessions sessions, @Nullable String name) {
+        return new ChangeJob(
+                change.task(),
+                new ChangeJob.Options(name, typedNanos, change.pace().chunk()),
+                sessions,
+                view::say);
     }
 
     private String name() throws SQLException {
@@ -140,7 +143,7 @@ public final class ChangeRun {
                 Thread.ofPlatform().daemon().name("freno-view").factory());
         Freno asked = freno.withListener(view);
         try (JobSessions sessions = new JobSessions(database, change.pace());
-                Walk walk = walk(sessions, name())) {
+                ChangeJob walk = walk(sessions, name())) {
             ChangeLoop loop = new ChangeLoop(change, walk, sessions, view, asked, store);
             follow(clock, asked, store, newcomers);
             try {
@@ -215,8 +218,8 @@ public final class ChangeRun {
     }
 
     /** Like the job itself, it gives slow statements more time, and waits for rows that others have locked. */
-    private Walk.Trial trial(Walk walk, JobSessions sessions) throws SQLException, InterruptedException {
-        Patience patience = new Patience();
+    private ChangeJob.Trial trial(ChangeJob walk, JobSessions sessions) throws SQLException, InterruptedException {
+        RetryPolicy patience = new RetryPolicy();
         long beganNanos = System.nanoTime();
         while (true) {
             try {
@@ -262,15 +265,15 @@ public final class ChangeRun {
                 .throttler(change.guard().app(), store)
                 .awaitPermission(Duration.ZERO);
         try (JobSessions sessions = new JobSessions(database, change.pace());
-                Walk walk = walk(sessions, null)) {
-            Walk.Trial trial = trial(walk, sessions);
+                ChangeJob walk = walk(sessions, null)) {
+            ChangeJob.Trial trial = trial(walk, sessions);
             view.say("Tried " + ChangeView.number(trial.rows()) + " rows in "
                     + trial.time().toMillis() + " ms and rolled back: " + ChangeView.number(trial.changed())
                     + " would be " + change.verb() + ".");
             trial.examples().forEach(row -> view.say("  " + row));
             trial.warnings().forEach(warning -> view.say("Warning: " + warning));
             try {
-                Walk.Count count = walk.count();
+                ChangeJob.Count count = walk.count();
                 if (count != null) {
                     view.say(ChangeView.number(count.matching()) + " rows match" + estimate(trial, count.matching()));
                 }
@@ -283,7 +286,7 @@ public final class ChangeRun {
     }
 
     /** By the trial, in which nothing was committed. */
-    private static String estimate(Walk.Trial trial, long rows) {
+    private static String estimate(ChangeJob.Trial trial, long rows) {
         if (trial.changed() == 0) {
             return ".";
         }

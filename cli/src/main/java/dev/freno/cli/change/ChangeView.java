@@ -4,7 +4,7 @@ import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.Words;
 import dev.freno.client.Answer;
 import dev.freno.client.ThrottleListener;
-import dev.freno.client.walk.Step;
+import dev.freno.client.change.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.terminal.Words;
 import dev.freno.client.Answer;
-import dev.freno.client.walk.Sql;
+import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 

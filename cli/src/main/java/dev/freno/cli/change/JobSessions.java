@@ -2,9 +2,9 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.walk.Sessions;
-import dev.freno.client.walk.Sql;
-import dev.freno.client.walk.SqlFailure;
+import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

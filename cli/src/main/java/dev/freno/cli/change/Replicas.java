@@ -2,7 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.walk.Sql;
+import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.postgresql.PostgresKind;
 import java.sql.Connection;

@@ -2,8 +2,8 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.walk.Sql;
-import dev.freno.client.walk.SqlFailure;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package dev.freno.cli.login;
 
-import dev.freno.client.walk.Sql;
-import dev.freno.client.walk.SqlFailure;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.core.store.InstanceKey;
 import java.io.Console;
 import java.io.IOException;

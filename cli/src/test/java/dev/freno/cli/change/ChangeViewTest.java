@@ -7,7 +7,7 @@ import dev.freno.cli.terminal.WindowSize;
 import dev.freno.client.Answer;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
-import dev.freno.client.walk.Step;
+import dev.freno.client.change.Step;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

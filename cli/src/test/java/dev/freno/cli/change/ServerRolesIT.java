@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
-import dev.freno.client.walk.Sessions;
-import dev.freno.client.walk.Sql;
-import dev.freno.client.walk.SqlFailure;
+import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.Eventually;

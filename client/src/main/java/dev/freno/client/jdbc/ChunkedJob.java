@@ -1,10 +1,10 @@
 package dev.freno.client.jdbc;
 
 import dev.freno.client.Throttler;
-import dev.freno.client.walk.Patience;
-import dev.freno.client.walk.Step;
-import dev.freno.client.walk.Task;
-import dev.freno.client.walk.Walk;
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.RetryPolicy;
+import dev.freno.client.change.Step;
+import dev.freno.client.change.plan.Task;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -113,10 +113,10 @@ public final class ChunkedJob {
     public Progress run(String... statements) throws SQLException, InterruptedException {
         long began = System.nanoTime();
         String job = name == null ? table : name;
-        Patience patience = new Patience();
+        RetryPolicy patience = new RetryPolicy();
         Consumer<Progress> reports = listener == null ? new LoggedProgress() : listener;
         Duration chunk = Duration.ZERO;
-        try (Walk walk = walk(job, statements)) {
+        try (ChangeJob walk = walk(job, statements)) {
             for (Step step = walk.next(); ; step = walk.next()) {
                 if (step instanceof Step.Failed failed) {
                     patience.failed(
@@ -159,19 +159,19 @@ public final class ChunkedJob {
      */
     public Trial tryOut(String... statements) throws SQLException, InterruptedException {
         throttler.awaitPermission(Duration.ZERO);
-        try (Walk walk = walk(table, statements)) {
-            Walk.Trial trial = walk.tryOut();
+        try (ChangeJob walk = walk(table, statements)) {
+            ChangeJob.Trial trial = walk.tryOut();
             return new Trial(trial.rows(), trial.changed(), trial.time(), trial.warnings());
         }
     }
 
-    private Walk walk(String job, String... statements) {
+    private ChangeJob walk(String job, String... statements) {
         if (statements.length == 0) {
             throw new IllegalArgumentException("a job needs a statement");
         }
-        return new Walk(
+        return new ChangeJob(
                 new Task.Statements(table, List.of(statements)),
-                new Walk.Options(name, null, chunkTime),
+                new ChangeJob.Options(name, null, chunkTime),
                 connections::open,
                 notice -> LOG.log(Level.WARNING, "{0}: {1}", job, notice));
     }

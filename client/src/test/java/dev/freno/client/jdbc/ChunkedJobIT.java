@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.client.Wait;
-import dev.freno.client.walk.Sessions;
-import dev.freno.client.walk.Step;
-import dev.freno.client.walk.Task;
-import dev.freno.client.walk.Walk;
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.Step;
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sessions;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.SharedLab;
@@ -287,7 +287,7 @@ class ChunkedJobIT extends ChunkedJobContract {
     @Test
     void next_whenTheRowsWereCountedDuringACommit_goesOn() throws Exception {
         fill(5_000);
-        Walk[] walk = {null};
+        ChangeJob[] walk = {null};
         Sessions counting = () -> {
             Connection connection = connect();
             return intercepted((proxy, method, arguments) -> {
@@ -298,9 +298,9 @@ class ChunkedJobIT extends ChunkedJobContract {
                 return result;
             });
         };
-        try (Walk job = new Walk(
+        try (ChangeJob job = new ChangeJob(
                 new Task.Delete("t", "times = 0", null),
-                new Walk.Options("counted", null, Duration.ofMillis(1)),
+                new ChangeJob.Options("counted", null, Duration.ofMillis(1)),
                 counting,
                 notice -> {})) {
             walk[0] = job;

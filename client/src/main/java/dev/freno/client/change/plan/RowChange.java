@@ -1,0 +1,81 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.SqlTokenizer.Token;
+import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.sql.Template;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@code DELETE} or {@code UPDATE} does to the rows of one table in all chunks together.
+ *
+ * <p>Immutable.
+ *
+ * @param change all before the condition
+ * @param from the table, with its alias if it has one
+ * @param alias as in front of the {@code {chunk}}
+ * @param where the condition without the {@code {chunk}}
+ * @param set what an {@code UPDATE} assigns; null for a {@code DELETE}
+ */
+public record RowChange(
+        String change,
+        String from,
+        String alias,
+        String where,
+        @Nullable String set) {
+    private static final String[] OTHERS = {"ORDER", "LIMIT", "RETURNING", "ONLY", "PARTITION"};
+
+    /**
+     * That of a statement whose {@code {chunk}} limits the only table that it changes; null if it is something else.
+     * A {@code DELETE} with a join becomes one of the keys that the join finds.
+     */
+    public static @Nullable RowChange of(Template statement, TableKey key) {
+        int all = statement.tokens.size();
+        int where = statement.find(0, "WHERE");
+        int set = statement.find(0, "SET");
+        boolean isDelete = statement.is(0, "DELETE");
+        boolean isUpdate = statement.is(0, "UPDATE") && statement.find(set, "FROM") == all;
+        int chunk = statement.chunks().get(0);
+        if (where == all || chunk < where || !(isDelete || isUpdate) || statement.find(0, OTHERS) < all) {
+            return null;
+        }
+        String alias = statement.tokens.get(chunk).alias();
+        String from = from(statement);
+        String condition = statement.of(statement.text(where + 1, all)).with(name -> "TRUE");
+        boolean isJoin = from.contains("(")
+                || statement.tables().stream().filter(use -> use.query() == 0).count() > 1;
+        if (!isJoin) {
+            String values = isDelete ? null : statement.text(set + 1, where);
+            return new RowChange(statement.text(0, where), from, alias, condition, values);
+        }
+        List<String> found = key.of(alias).names();
+        String keys = "(" + String.join(", ", key.names()) + ") IN (SELECT " + String.join(", ", found) + " FROM "
+                + from + " WHERE " + condition + ")";
+        return isDelete ? new RowChange("DELETE FROM " + key.table(), key.table(), "", keys, null) : null;
+    }
+
+    /** The tables of a {@code DELETE} or {@code UPDATE} as a {@code SELECT} names them. */
+    public static String from(Template statement) {
+        int first = statement.tables().get(0).at();
+        int end = statement.find(first, statement.is(0, "DELETE") ? "WHERE" : "SET");
+        int using = statement.syntax.isPostgres ? statement.find(first, "USING") : end;
+        return using < end
+                ? statement.text(first, using) + ", " + statement.text(using + 1, end)
+                : statement.text(first, end);
+    }
+
+    /** Whether the second statement deletes the rows that the first one copies. */
+    public static boolean isMove(Template copy, Template delete) {
+        return (copy.is(0, "INSERT") || copy.is(0, "REPLACE"))
+                && delete.is(0, "DELETE")
+                && selected(copy).equals(selected(delete));
+    }
+
+    private static String selected(Template statement) {
+        return statement.tokens.stream()
+                .skip(statement.find(1, "FROM"))
+                .map(Token::text)
+                .collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,220 @@
+package dev.freno.client.change.sql;
+
+import dev.freno.client.change.sql.ForeignKey.Rule;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code information_schema} of MySQL and MariaDB, as far as the account may see it. */
+final class MySqlCatalog implements Catalog {
+    private static final String FOREIGN_KEY_COLUMNS = """
+            SELECT constraint_name AS name, table_schema AS child_schema, table_name AS child, column_name AS col,
+              referenced_table_name AS parent, referenced_column_name AS parent_col
+            FROM information_schema.key_column_usage WHERE referenced_table_schema = ? AND table_schema %s
+            ORDER BY table_schema, table_name, constraint_name, ordinal_position""";
+
+    private static final int NO_SUCH_TABLE = 1146;
+
+    private final Connection connection;
+    private final boolean searchesAllDatabases;
+
+    /** The rows of {@link #FOREIGN_KEY_COLUMNS} by the parent's database: MariaDB opens each table to answer it. */
+    private final Map<String, List<Map<String, String>>> foreignKeyColumns = new HashMap<>();
+
+    MySqlCatalog(Connection connection, boolean searchesAllDatabases) {
+        this.connection = connection;
+        this.searchesAllDatabases = searchesAllDatabases;
+    }
+
+    @Override
+    public Catalog inAllDatabases() {
+        return new MySqlCatalog(connection, true);
+    }
+
+    private String schema(String table) throws SQLException {
+        return MySqlDialect.catalog(connection, table);
+    }
+
+    private static String fullName(String schema, String table) {
+        return MySqlDialect.quoted(schema) + "." + MySqlDialect.quoted(table);
+    }
+
+    @Override
+    public String fullName(String table) throws SQLException {
+        return tableType(table).isEmpty() ? "" : fullName(schema(table), MySqlDialect.name(table));
+    }
+
+    private String tableType(String table) throws SQLException {
+        return Sql.text(
+                connection,
+                "SELECT table_type FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
+                schema(table),
+                MySqlDialect.name(table));
+    }
+
+    @Override
+    public String family(String table) throws SQLException {
+        return fullName(schema(table), MySqlDialect.name(table)).toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public List<String> tablesNamed(String name) throws SQLException {
+        String table = fullName(name);
+        return table.isEmpty() ? List.of() : List.of(table);
+    }
+
+    @Override
+    public List<ForeignKey> foreignKeysTo(String table) throws SQLException {
+        String schema = schema(table);
+        Map<List<String>, List<Map<String, String>>> columnsByKey = new LinkedHashMap<>();
+        for (Map<String, String> column : foreignKeyColumns(schema)) {
+            if (MySqlDialect.name(table).equalsIgnoreCase(column.get("parent"))) {
+                String child = fullName(column.getOrDefault("child_schema", ""), column.getOrDefault("child", ""));
+                columnsByKey
+                        .computeIfAbsent(List.of(child, column.getOrDefault("name", "")), key -> new ArrayList<>())
+                        .add(column);
+            }
+        }
+        List<ForeignKey> keys = new ArrayList<>();
+        for (Map.Entry<List<String>, List<Map<String, String>>> key : columnsByKey.entrySet()) {
+            String child = key.getKey().get(0);
+            String name = key.getKey().get(1);
+            String definition = definition(child, name);
+            keys.add(new ForeignKey(
+                    name,
+                    child,
+                    quoted(key.getValue(), "col"),
+                    fullName(schema, MySqlDialect.name(table)),
+                    quoted(key.getValue(), "parent_col"),
+                    rule(definition, "DELETE"),
+                    rule(definition, "UPDATE")));
+        }
+        return keys;
+    }
+
+    private List<Map<String, String>> foreignKeyColumns(String schema) throws SQLException {
+        List<Map<String, String>> columns = foreignKeyColumns.get(schema);
+        if (columns == null) {
+            boolean isMariaDb =
+                    connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+            String others = "NOT IN ('information_schema', 'performance_schema', 'mysql', 'sys')";
+            columns = isMariaDb && !searchesAllDatabases
+                    ? Sql.rows(connection, FOREIGN_KEY_COLUMNS.formatted("= ?"), schema, schema)
+                    : Sql.rows(connection, FOREIGN_KEY_COLUMNS.formatted(others), schema);
+            foreignKeyColumns.put(schema, columns);
+        }
+        return columns;
+    }
+
+    private static List<String> quoted(List<Map<String, String>> rows, String column) {
+        return rows.stream()
+                .map(row -> MySqlDialect.quoted(row.getOrDefault(column, "")))
+                .toList();
+    }
+
+    /**
+     * The line of {@code SHOW CREATE TABLE} that defines a foreign key. MariaDB hides the rules in
+     * {@code referential_constraints} from accounts with rights on single tables. If the line cannot be read, the worst
+     * is assumed.
+     */
+    private String definition(String child, String constraint) throws SQLException {
+        String worst = "ON DELETE CASCADE ON UPDATE CASCADE";
+        try {
+            Pattern start = Pattern.compile("CONSTRAINT [`\"]?" + Pattern.quote(constraint) + "[`\"]? FOREIGN KEY .*");
+            Matcher line = start.matcher(
+                    Sql.rows(connection, "SHOW CREATE TABLE " + child).get(0).getOrDefault("create table", ""));
+            return line.find() ? line.group() : worst;
+        } catch (SQLException refused) {
+            if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                throw refused;
+            }
+            return worst;
+        }
+    }
+
+    private static Rule rule(String definition, String event) {
+        if (definition.contains("ON " + event + " CASCADE")) {
+            return Rule.CASCADE;
+        }
+        return definition.contains("ON " + event + " SET ") ? Rule.SET_NULL : Rule.RESTRICT;
+    }
+
+    @Override
+    public List<Routine> triggers(String table, Event event) throws SQLException {
+        return routines(Sql.rows(
+                connection,
+                "SELECT trigger_name AS name, action_statement AS source FROM information_schema.triggers"
+                        + " WHERE event_object_schema = ? AND event_object_table = ? AND event_manipulation = ?",
+                schema(table),
+                MySqlDialect.name(table),
+                event.name()));
+    }
+
+    @Override
+    public List<Routine> routines(Collection<String> names) throws SQLException {
+        if (names.isEmpty()) {
+            return List.of();
+        }
+        return routines(Sql.rows(
+                connection,
+                "SELECT routine_name AS name, routine_definition AS source FROM information_schema.routines"
+                        + " WHERE routine_schema <> 'sys' AND LOWER(routine_name) IN ("
+                        + String.join(", ", Collections.nCopies(names.size(), "?")) + ")",
+                names.toArray()));
+    }
+
+    /** The server does not enforce {@code DETERMINISTIC}, so no routine counts as pure. */
+    private static List<Routine> routines(List<Map<String, String>> rows) {
+        return rows.stream()
+                .map(row -> new Routine(row.getOrDefault("name", ""), nullIfHidden(row.get("source")), false))
+                .toList();
+    }
+
+    private static @Nullable String nullIfHidden(@Nullable String source) {
+        return source == null || source.isEmpty() ? null : source;
+    }
+
+    @Override
+    public boolean isView(String table) throws SQLException {
+        return tableType(table).equals("VIEW");
+    }
+
+    @Override
+    public @Nullable String viewDefinition(String view) throws SQLException {
+        return nullIfHidden(Sql.text(
+                connection,
+                "SELECT view_definition FROM information_schema.views WHERE table_schema = ? AND table_name = ?",
+                schema(view),
+                MySqlDialect.name(view)));
+    }
+
+    /** The server admits that a table does not exist only to an account with a right on the whole database. */
+    @Override
+    public String grantToSeeAllTables(String table) throws SQLException {
+        try {
+            Sql.rows(connection, "SHOW CREATE TABLE " + fullName(schema(table), "freno: no such table"));
+            return "";
+        } catch (SQLException refused) {
+            if (refused.getErrorCode() == NO_SUCH_TABLE) {
+                return "";
+            }
+            if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                throw refused;
+            }
+            String account = Sql.text(connection, "SELECT CURRENT_USER()").replace("'", "''");
+            int at = account.lastIndexOf('@');
+            return "GRANT SELECT ON " + MySqlDialect.quoted(schema(table)) + ".* TO '" + account.substring(0, at)
+                    + "'@'" + account.substring(at + 1) + "'";
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package dev.freno.client.change;
+
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.LabUser;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
+
+/** A schema named {@code busy} in which a test runs a job step by step, and acts as the application between steps. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class BusyDatabase {
+    static final LabUser JOB = new LabUser("busy_job", "secret");
+
+    /** What the jobs of the current test have reported. */
+    final List<String> notices = new ArrayList<>();
+
+    private final List<ChangeJob> jobs = new ArrayList<>();
+    private Connection application;
+
+    abstract DatabaseServer server();
+
+    /** Drops and creates the schema, and the account {@link #JOB} without rights on tables. */
+    abstract void resetSchema();
+
+    /** Selects the schema on a new connection. */
+    abstract Connection inSchema(Connection connection) throws SQLException;
+
+    @BeforeEach
+    void createSchema() throws SQLException {
+        notices.clear();
+        resetSchema();
+        application = connect();
+        sql(
+                "CREATE TABLE numbers (n INT PRIMARY KEY)",
+                IntStream.rangeClosed(1, 1_000)
+                        .mapToObj(n -> "(" + n + ")")
+                        .collect(Collectors.joining(", ", "INSERT INTO numbers VALUES ", "")));
+    }
+
+    @AfterEach
+    void disconnect() throws SQLException {
+        jobs.forEach(ChangeJob::close);
+        jobs.clear();
+        application.close();
+    }
+
+    Connection connect() throws SQLException {
+        return inSchema(server().connect());
+    }
+
+    Sessions as(LabUser user) {
+        return () -> inSchema(server().connect(user, "&allowPublicKeyRetrieval=true"));
+    }
+
+    void sql(String... statements) throws SQLException {
+        try (Statement statement = application.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    /** Counts the rows of, for example, {@code orders WHERE paid}. */
+    long count(String rows) throws SQLException {
+        return Long.parseLong(Sql.text(application, "SELECT COUNT(*) FROM " + rows));
+    }
+
+    /** A run of the command by an administrator. Runs of the same task are runs of one job. */
+    ChangeJob run(Task task) {
+        return run(task, this::connect);
+    }
+
+    ChangeJob run(Task task, Sessions sessions) {
+        ChangeJob.Options options =
+                new ChangeJob.Options("job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50));
+        ChangeJob job = new ChangeJob(task, options, sessions, notices::add);
+        jobs.add(job);
+        return job;
+    }
+
+    /** Returns when the job has committed one chunk. */
+    static Step.Done firstChunk(ChangeJob job) throws SQLException {
+        while (true) {
+            Step step = job.next();
+            if (step instanceof Step.Failed failed) {
+                throw failed.failure().cause();
+            }
+            if (step instanceof Step.Done done && (done.chunks() > 0 || done.isLast())) {
+                return done;
+            }
+        }
+    }
+
+    static Step.Done finish(ChangeJob job) throws SQLException {
+        Step.Done done = firstChunk(job);
+        while (!done.isLast()) {
+            done = firstChunk(job);
+        }
+        job.report();
+        return done;
+    }
+}

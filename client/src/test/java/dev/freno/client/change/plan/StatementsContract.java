@@ -1,0 +1,456 @@
+package dev.freno.client.change.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Template;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * What a real server answers about statements: which of them do the same in chunks as at once, and which conditions
+ * each row can be judged by alone.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class StatementsContract {
+    private Connection connection;
+
+    /** Connects to an empty schema {@code walked}. */
+    abstract Connection connect(TestInfo test) throws SQLException;
+
+    @BeforeAll
+    void createTables(TestInfo test) throws SQLException {
+        connection = connect(test);
+        execute("CREATE TABLE users (id INT PRIMARY KEY, name VARCHAR(20), email VARCHAR(40), points INT, total INT)");
+        execute(
+                "CREATE TABLE orders (id INT PRIMARY KEY, customer INT, created DATE, paid BOOLEAN, lost BOOLEAN, total INT, state VARCHAR(9))");
+        execute("CREATE TABLE items (id INT PRIMARY KEY, order_id INT, price INT, created DATE)");
+        execute(
+                "CREATE TABLE archive (id INT PRIMARY KEY, customer INT, created DATE, paid BOOLEAN, lost BOOLEAN, total INT, state VARCHAR(9))");
+        execute(
+                "CREATE TABLE old_orders (id INT PRIMARY KEY, customer INT, created DATE, paid BOOLEAN, lost BOOLEAN, total INT, state VARCHAR(9))");
+        execute("CREATE TABLE totals (customer INT PRIMARY KEY, total INT)");
+        execute("CREATE TABLE visits (day DATE, id INT, n INT, PRIMARY KEY (day, id))");
+        execute(
+                "CREATE TABLE topics (id INT PRIMARY KEY, parent INT, FOREIGN KEY (parent) REFERENCES topics (id) ON DELETE SET NULL)");
+        execute(
+                "CREATE TABLE replies (id INT PRIMARY KEY, parent INT, FOREIGN KEY (parent) REFERENCES replies (id) ON DELETE CASCADE)");
+        execute(
+                "CREATE TABLE posts (id INT PRIMARY KEY, author INT, FOREIGN KEY (author) REFERENCES users (id) ON DELETE CASCADE)");
+        execute(
+                "CREATE TABLE likes (id INT PRIMARY KEY, post INT, FOREIGN KEY (post) REFERENCES posts (id) ON DELETE CASCADE)");
+        execute("CREATE TABLE logged (id INT PRIMARY KEY, n INT)");
+        execute("CREATE TABLE noted (id INT PRIMARY KEY, n INT)");
+        execute("CREATE VIEW small_orders AS SELECT id, total FROM orders WHERE total < 100");
+        execute("CREATE VIEW customers AS SELECT customer, COUNT(*) AS orders FROM orders GROUP BY customer");
+        execute("INSERT INTO users VALUES (1, 'a', 'a@x', 0, 0), (2, 'b', 'b@x', 1, 0), (3, 'c', 'a@x', 2, 0)");
+        for (String table : List.of("orders", "old_orders")) {
+            execute("INSERT INTO " + table
+                    + " VALUES (1, 1, '2020-01-01', TRUE, FALSE, 5, 'new'), (2, 1, '2020-01-02', TRUE, FALSE, 6, 'new'),"
+                    + " (7, 2, '2020-01-03', FALSE, FALSE, 7, 'old')");
+        }
+        execute("INSERT INTO items VALUES (1, 1, 3, '2020-01-01'), (2, 1, 4, '2020-01-01'), (3, 7, 5, '2020-01-01')");
+    }
+
+    @AfterAll
+    void disconnect() throws Exception {
+        connection.close();
+    }
+
+    void execute(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    /** What statements mean to a job along a table. */
+    ChangePlan work(@Nullable String table, String... statements) throws SQLException {
+        return work(new Task.Statements(table, List.of(statements)));
+    }
+
+    ChangePlan work(Task task) throws SQLException {
+        return ChangePlan.of(connection, Dialect.of(connection), task);
+    }
+
+    void assertAccepted(String table, String... statements) {
+        assertThatCode(() -> work(table, statements))
+                .as(String.join("; ", statements))
+                .doesNotThrowAnyException();
+    }
+
+    void assertRefused(String reason, String table, String... statements) {
+        assertThatIllegalArgumentException()
+                .as(String.join("; ", statements))
+                .isThrownBy(() -> work(table, statements))
+                .withMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM orders WHERE {chunk}",
+                "DELETE FROM orders WHERE (paid OR lost) AND {chunk};",
+                "DELETE FROM orders WHERE {chunk} AND paid OR {chunk} AND lost",
+                "DELETE FROM orders WHERE id = 1 AND {chunk}",
+                "DELETE FROM orders WHERE id = 99 AND {chunk}",
+                "DELETE FROM orders WHERE state = 'a OR b' AND {chunk} -- OR\n",
+                "DELETE FROM orders WHERE CASE WHEN paid OR lost THEN 1 END = 1 AND {chunk}",
+                "DELETE FROM orders WHERE EXISTS (SELECT 1 FROM users u WHERE u.id = orders.customer AND (u.points = 0 OR u.total = 0)) AND {chunk}",
+                "DELETE FROM orders WHERE NOT EXISTS (SELECT 1 FROM users WHERE users.id = orders.customer) AND {chunk}",
+                "DELETE FROM orders WHERE customer NOT IN (SELECT id FROM users) AND {chunk}",
+                "DELETE FROM orders WHERE {chunk} AND customer IN (SELECT MAX(customer) FROM totals GROUP BY total)",
+                "DELETE FROM items WHERE order_id IN (SELECT id FROM orders WHERE {chunk})",
+                "DELETE FROM items WHERE EXISTS (SELECT 1 FROM orders o WHERE o.id = items.order_id AND o.{chunk})",
+                "UPDATE orders SET state = 'old' WHERE created < '2021-01-01' AND {chunk}",
+                "UPDATE orders SET total = total + 1 WHERE {chunk}",
+                "UPDATE orders SET paid = paid OR lost WHERE {chunk}",
+                "UPDATE orders SET total = CASE WHEN paid OR lost THEN 1 ELSE 2 END WHERE {chunk}",
+                "UPDATE orders SET total = (SELECT SUM(price) FROM items WHERE items.order_id = orders.id) WHERE {chunk}",
+                "INSERT INTO archive SELECT * FROM orders WHERE created < '2021-01-01' AND {chunk}",
+                "INSERT INTO archive (id, total) SELECT id, (SELECT COUNT(*) FROM items WHERE order_id = orders.id) FROM orders WHERE {chunk}",
+                "INSERT INTO archive SELECT o.* FROM orders o JOIN users u ON u.id = o.customer OR u.total = o.total WHERE o.{chunk}",
+                "INSERT INTO archive SELECT * FROM (SELECT * FROM orders WHERE {chunk}) c WHERE paid OR lost",
+                "INSERT INTO archive SELECT * FROM orders WHERE paid AND {chunk} UNION ALL SELECT * FROM orders WHERE NOT paid AND {chunk}",
+            })
+    void check_whenTheChunkLimitsAll_isSilent(String statement) {
+        assertAccepted("orders", statement);
+    }
+
+    /** Such a statement changed rows outside of its chunk, or all of them. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM orders WHERE paid OR lost AND {chunk}",
+                "delete from orders where {chunk} and paid\nor\nlost",
+                "DELETE FROM orders WHERE paid AND (paid OR lost AND {chunk})",
+                "DELETE FROM orders WHERE paid OR (lost AND {chunk})",
+                "DELETE FROM orders WHERE state = 'it''s' OR paid AND {chunk}",
+                "DELETE FROM orders WHERE paid /* or */ OR lost AND {chunk} -- all",
+                "DELETE FROM orders WHERE {chunk} AND paid OR {chunk} AND lost OR total = 1",
+                "DELETE FROM orders WHERE paid OR id IN (SELECT id FROM old_orders WHERE {chunk})",
+                "DELETE FROM orders WHERE NOT (paid AND {chunk})",
+                "DELETE FROM orders WHERE CASE WHEN paid THEN {chunk} ELSE created < '2021-01-01' END",
+                "DELETE FROM items WHERE NOT EXISTS (SELECT 1 FROM orders o WHERE o.id = items.order_id AND o.{chunk})",
+                "DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders WHERE {chunk})",
+                "UPDATE orders SET paid = CASE WHEN {chunk} THEN TRUE ELSE paid END",
+                "INSERT INTO archive SELECT * FROM orders WHERE {chunk} UNION ALL SELECT * FROM old_orders",
+                "INSERT INTO archive SELECT * FROM orders WHERE paid OR lost AND {chunk}",
+                "INSERT INTO archive (id) SELECT u.id FROM users u LEFT JOIN orders o ON o.id = u.id AND o.{chunk}",
+            })
+    void check_whenTheChunkDoesNotLimitAll_refuses(String statement) {
+        assertRefused("rows outside of the chunk", "orders", statement);
+    }
+
+    /**
+     * Results for a chunk were written as if they were those for the whole table: sums were those of the last chunk,
+     * and half of the duplicates stayed.
+     */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO totals SELECT customer, SUM(total) FROM orders WHERE {chunk} GROUP BY customer",
+                "INSERT INTO totals SELECT 1, SUM(total) FROM orders WHERE {chunk}",
+                "INSERT INTO totals SELECT DISTINCT customer, 1 FROM orders WHERE {chunk}",
+                "INSERT INTO totals SELECT customer, n FROM (SELECT customer, COUNT(*) AS n FROM orders WHERE {chunk} GROUP BY customer) c",
+                "INSERT INTO totals SELECT customer, 1 FROM orders WHERE {chunk} UNION SELECT customer, 2 FROM orders WHERE {chunk}",
+                "DELETE FROM orders WHERE id IN (SELECT id FROM (SELECT id, ROW_NUMBER() OVER (PARTITION BY customer ORDER BY id) AS n"
+                        + " FROM orders WHERE {chunk}) numbered WHERE n > 1)",
+                "UPDATE orders SET total = (SELECT SUM(price) FROM items WHERE items.order_id = orders.id AND {chunk})",
+            })
+    void check_whenTheResultDependsOnOtherChunks_refuses(String statement) {
+        assertThatIllegalArgumentException().isThrownBy(() -> work("orders", statement));
+    }
+
+    /** A chunk of 5,000 rows deleted 1,000, and the job went on behind all of them. */
+    @Test
+    void check_ofALimit_refuses() {
+        assertRefused(
+                "LIMIT would leave out", "orders", "INSERT INTO archive SELECT * FROM orders WHERE {chunk} LIMIT 10");
+        assertRefused(
+                "LIMIT would leave out",
+                "orders",
+                "INSERT INTO archive SELECT * FROM (SELECT * FROM orders WHERE {chunk} LIMIT 10) c");
+        assertAccepted(
+                "orders", "DELETE FROM orders WHERE {chunk} AND total = (SELECT total FROM users ORDER BY id LIMIT 1)");
+    }
+
+    @Test
+    void check_showsTheLineThatWorks() {
+        assertRefused(
+                "Write DELETE FROM orders WHERE (total = 1 OR total = 2) AND {chunk}",
+                "orders",
+                "DELETE FROM orders WHERE total = 1 OR total = 2 AND {chunk}");
+        assertRefused(
+                "Write DELETE FROM items WHERE (NOT EXISTS (SELECT 1 FROM orders o WHERE o.id = items.order_id)) AND {chunk}",
+                "items",
+                "DELETE FROM items WHERE NOT EXISTS (SELECT 1 FROM orders o WHERE o.id = items.order_id AND o.{chunk})");
+        assertRefused(
+                "Write DELETE FROM orders WHERE (id IN (SELECT id FROM orders WHERE paid)) AND {chunk}",
+                "orders",
+                "DELETE FROM orders WHERE id IN (SELECT id FROM orders WHERE paid AND {chunk})");
+        assertRefused(
+                "without {chunk} this would change all rows at once", "orders", "DELETE FROM orders -- WHERE {chunk}");
+    }
+
+    /**
+     * The job went along the keys of one table, skipped all rows of another one behind its last key, and reported that
+     * all was done.
+     */
+    @Test
+    void check_whenTheChunkIsOfAnotherTable_namesIt() {
+        assertRefused(
+                "{chunk} is of orders, but the job goes along users. Write that table's {chunk}",
+                "users",
+                "UPDATE users SET points = 1 WHERE id IN (SELECT customer FROM orders WHERE total > 9 AND {chunk})");
+        assertRefused(
+                "{chunk} is of orders, but the job goes along items",
+                "items",
+                "INSERT INTO archive SELECT o.* FROM orders o JOIN items i ON i.order_id = o.id WHERE o.{chunk}");
+        assertRefused(
+                "{chunk} is of a query",
+                "orders",
+                "INSERT INTO archive SELECT * FROM (SELECT * FROM orders) c WHERE c.{chunk}");
+        assertRefused(
+                "{chunk} is of items, but the job goes along orders",
+                "orders",
+                "DELETE FROM items WHERE created < '2021-01-01' AND {chunk}",
+                "DELETE FROM orders WHERE created < '2021-01-01' AND {chunk}");
+    }
+
+    /** Rows were changed again after each move of their key: 21 times instead of once. */
+    @Test
+    void check_ofAnUpdateOfTheKey_refuses() {
+        assertRefused(
+                "the job goes along orders by id", "orders", "UPDATE orders SET total = 1, id = id + 1 WHERE {chunk}");
+        assertAccepted("orders", "UPDATE orders SET total = id WHERE {chunk}");
+    }
+
+    /** Users got 10 points for each order instead of once, since their orders were in several chunks. */
+    void assertChangesEachRowOnce(String byOrder) {
+        assertRefused("rows of users can be in several chunks of orders: use --table users", "orders", byOrder);
+        assertAccepted(
+                "orders",
+                "UPDATE items SET price = price + 1 WHERE order_id IN (SELECT id FROM orders WHERE paid AND {chunk})");
+        assertRefused(
+                "rows of users can be in several chunks",
+                "orders",
+                "UPDATE users SET points = points + 10 WHERE id IN (SELECT customer FROM orders WHERE {chunk})");
+    }
+
+    /** The key was ambiguous in a join, and could not be named. */
+    @Test
+    void check_ofAnAmbiguousKey_asksForTheAlias() {
+        String copy = "INSERT INTO archive (id) SELECT a.id FROM orders a JOIN orders b ON b.id = a.id WHERE ";
+        assertThatExceptionOfType(SQLException.class)
+                .isThrownBy(() -> work("orders", copy + "{chunk}"))
+                .withMessageContaining("write o.{chunk}, with the table's alias");
+        assertAccepted("orders", copy + "a.{chunk}");
+    }
+
+    /** Rows with random keys were copied several times. */
+    @Test
+    void check_ofACopyIntoTheSameTable_refuses() {
+        assertRefused(
+                "copy the new rows of orders again",
+                "orders",
+                "INSERT INTO orders (id) SELECT id + 5 FROM orders WHERE {chunk}");
+    }
+
+    /** A user with orders in several chunks was copied several times. */
+    @Test
+    void check_ofACopyThatAFilterLimits_refusesWhatRepeatsIt() {
+        assertRefused(
+                "once for each chunk of orders",
+                "orders",
+                "INSERT INTO archive (id) SELECT id FROM users WHERE id IN (SELECT customer FROM orders WHERE {chunk})");
+        assertRefused(
+                "once for each chunk of orders",
+                "orders",
+                "INSERT INTO archive (id) SELECT id FROM users WHERE id IN"
+                        + " (SELECT u.id FROM orders o JOIN users u ON u.id = o.customer WHERE o.{chunk})");
+        assertRefused(
+                "Write",
+                "orders",
+                "INSERT INTO archive (id) SELECT id FROM users WHERE EXISTS (SELECT 1 FROM orders o WHERE o.customer = users.id AND o.{chunk})");
+        assertAccepted(
+                "orders",
+                "INSERT INTO archive (id) SELECT id FROM items WHERE order_id IN (SELECT id FROM orders WHERE paid AND {chunk})",
+                "DELETE FROM items WHERE order_id IN (SELECT id FROM orders WHERE paid AND {chunk})",
+                "DELETE FROM orders WHERE paid AND {chunk}");
+    }
+
+    /** Rows of the other table were left out if the join had none for them. */
+    @Test
+    void check_ofAnOuterJoinOfTheTable_refuses() {
+        String copy =
+                "INSERT INTO archive (id) SELECT u.id FROM users u LEFT JOIN orders o ON o.customer = u.id WHERE ";
+        assertRefused("would be in no chunk", "orders", copy + "o.{chunk}");
+        assertAccepted("users", copy + "u.{chunk}");
+    }
+
+    /** Rows at the ends of chunks were left out. */
+    @Test
+    void check_ofChunksOfTwoTables_refuses() {
+        assertRefused(
+                "{chunk} only once",
+                "orders",
+                "INSERT INTO archive SELECT a.* FROM orders a JOIN orders b ON b.total = a.total WHERE a.{chunk} AND b.{chunk}");
+    }
+
+    /** Rows that the second statement selected by chance or by a later time were deleted without a copy. */
+    @Test
+    void check_ofTwoStatementsThatSelectOtherRows_refuses() {
+        for (String chance : changing()) {
+            String condition = " FROM orders WHERE " + chance + " AND {chunk}";
+            assertRefused(
+                    "in the next statement",
+                    "orders",
+                    "INSERT INTO archive SELECT *" + condition,
+                    "DELETE" + condition);
+            assertAccepted(
+                    "orders",
+                    "INSERT INTO archive SELECT *" + condition,
+                    "DELETE FROM orders WHERE id IN (SELECT id FROM archive) AND {chunk}");
+        }
+        assertAccepted(
+                "orders",
+                "INSERT INTO archive SELECT * FROM orders WHERE created < CURRENT_DATE AND {chunk}",
+                "DELETE FROM orders WHERE created < CURRENT_DATE AND {chunk}");
+    }
+
+    /** Conditions that may be another one in the next statement. */
+    abstract List<String> changing();
+
+    /** Why the rows of a condition are noted first. */
+    String reason(String table, String condition) throws SQLException {
+        return work(new Task.Delete(table, condition, null)).reason();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '^',
+            value = {
+                "orders | paid",
+                "orders | created < '2021-01-01' -- old ones",
+                "orders | COALESCE(total, 0) + 1 > 2 AND state LIKE 'SELECT%'",
+                "posts | author = 1",
+            })
+    void reason_ofWhatIsAboutTheRow_isEmpty(String table, String condition) throws SQLException {
+        assertThat(reason(table, condition)).isEmpty();
+    }
+
+    /**
+     * Each chunk changed what the next one saw: the whole table was deleted instead of its oldest rows, or half of the
+     * duplicates stayed.
+     */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '^',
+            value = {
+                "orders | total < (SELECT AVG(total) FROM orders) | reads other rows",
+                "orders | customer IN (SELECT customer FROM customers WHERE orders > 1) | reads other rows",
+                "users | id IN (SELECT author FROM posts) | reads other rows",
+                "topics | parent IS NULL | the foreign key",
+                "replies | parent IS NULL | the foreign key",
+            })
+    void reason_ofWhatMayBeAboutOtherRows_saysWhy(String table, String condition, String reason) throws SQLException {
+        assertThat(reason(table, condition)).contains(reason);
+    }
+
+    /** A statement deleted more rows than the same condition alone, since each chunk changed what the next one saw. */
+    @Test
+    void reason_ofAStatementWithAnAlias_isThatOfItsCondition() throws SQLException {
+        assertThat(work(null, "DELETE FROM orders o WHERE o.total < (SELECT AVG(total) FROM orders) AND o.{chunk}")
+                        .reason())
+                .contains("reads other rows");
+        assertThat(work(null, "UPDATE orders o SET state = 'x' WHERE o.paid AND o.{chunk}")
+                        .reason())
+                .isEmpty();
+    }
+
+    /** Rows were judged by what the chunks before had left. */
+    void assertDeletesWhatAJoinFinds(String keepNewest) throws SQLException {
+        execute("INSERT INTO logged VALUES (1, 7), (2, 7), (3, 8), (4, 7)");
+        ChangePlan work = work(null, keepNewest);
+        assertThat(work.reason()).contains("reads other rows");
+        List<String> keys = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(
+                        work.select(List.of(), work.matching().where()))) {
+            while (row.next()) {
+                keys.add(row.getString(1));
+            }
+        }
+        assertThat(keys).containsExactlyInAnyOrder("1", "2");
+        assertThat(work.matching().chosen())
+                .hasToString("[DELETE FROM " + work.key().table() + " WHERE {chunk}]");
+        execute("DELETE FROM logged");
+    }
+
+    /** New values were those that the chunks before had left. */
+    @Test
+    void work_whoseNewValuesDependOnTheOrder_isRefused() throws SQLException {
+        for (String set : List.of(
+                "total = (SELECT MAX(total) FROM orders o)",
+                "total = (SELECT orders FROM customers c WHERE c.customer = orders.customer)")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> work(new Task.Update("orders", set, "paid")))
+                    .withMessageContaining("first write them into a table of their own");
+        }
+        assertThat(work(new Task.Update("orders", "total = (SELECT points FROM users u WHERE u.id = customer)", "paid"))
+                        .reason())
+                .isEmpty();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> work(new Task.Update("noted", "n = (SELECT MAX(total) FROM totals)", "n = 1")))
+                .withMessageContaining("the trigger");
+        assertThat(work(new Task.Update("noted", "n = (SELECT MAX(total) FROM users)", "n = 1"))
+                        .reason())
+                .isEmpty();
+    }
+
+    /** The statement ended in the comment, and {@code {chunk}} in a text was replaced. */
+    @Test
+    void condition_canBePutBetweenParentheses() throws SQLException {
+        assertThat("(" + Template.condition(connection, "state = '{chunk}' -- old ones") + ")")
+                .isEqualTo("(state = '{chunk}' -- old ones\n)");
+        for (String wrong :
+                List.of("paid) OR (lost", "paid; DROP TABLE x", "paid AND {chunk}", "(paid", "state = 'x", " ")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> Template.condition(connection, wrong));
+        }
+    }
+
+    String changedTable(String statement) throws SQLException {
+        return StatementCheck.changed(Template.of(connection, statement));
+    }
+
+    /** Comments and modifiers were treated as the name of the table, and a table in a list kept its comma. */
+    @Test
+    void changedTable_isAsTheStatementNamesIt() throws SQLException {
+        assertThat(changedTable("DELETE FROM orders WHERE {chunk}")).isEqualTo("orders");
+        assertThat(changedTable("UPDATE /* why */ walked.orders SET total = 1 WHERE {chunk}"))
+                .isEqualTo("walked.orders");
+        assertThat(changedTable("UPDATE users SET points = 1 WHERE id IN (SELECT customer FROM orders WHERE {chunk})"))
+                .isEqualTo("users");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> changedTable("INSERT INTO archive SELECT * FROM orders WHERE {chunk}"))
+                .withMessageContaining("--table is missing");
+    }
+}

@@ -81,7 +81,7 @@ final class ConfigCommand extends CommandGroup {
             description = {
                 "Find all mistakes in a configuration.",
                 "If it was written for the original freno, this also lists the keys that have another meaning here.",
-                "Exit code 0: no mistake was found; 1: there is one, or a file cannot be read."
+                "Exit code 0: no mistake was found; 1: there is one, a store or a TLS setting is ignored, or a file cannot be read."
             })
     int check(
             @Mixin ConfigFile config,
@@ -108,6 +108,12 @@ final class ConfigCommand extends CommandGroup {
         List<String> forbidden = ServiceUser.problems(sources, checked);
         if (!forbidden.isEmpty()) {
             forbidden.forEach(problem -> out().println("error: " + problem));
+            return FAILED;
+        }
+        int ignored = result.ignoredSettings().size();
+        if (ignored > 0) {
+            out().println("error: a node would start, but would ignore a store or a TLS setting: see the "
+                    + (ignored == 1 ? "warning" : "warnings") + " above");
             return FAILED;
         }
         int stores = checked.stores().size();

@@ -1,5 +1,6 @@
 package dev.freno.server;
 
+import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moments;
 import dev.freno.server.access.AccessControl;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
@@ -16,8 +17,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -145,6 +148,9 @@ public final class ConfigReload implements AutoCloseable {
         switch (files.reader().get()) {
             case ConfigResult.Invalid invalid ->
                 refuse(invalid.problems().stream().map(ConfigReload::told).toList(), now, asked);
+            case ConfigResult.Loaded loaded
+            when dropsStoreByMistake(loaded) ->
+                refuse(loaded.ignoredSettings().stream().map(Problem::toString).toList(), now, asked);
             case ConfigResult.Loaded loaded -> {
                 if (asked || !status.refused().isEmpty() || !loaded.config().equals(applied)) {
                     apply(loaded, now, asked);
@@ -153,6 +159,19 @@ public final class ConfigReload implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /**
+     * Whether a store that is served would disappear while the files contain an ignored setting, such as a misspelled
+     * section of {@code Stores}. {@code /check-if-exists} would then answer 200 for that store.
+     */
+    private boolean dropsStoreByMistake(ConfigResult.Loaded loaded) {
+        Set<StoreKey> latest = loaded.config().stores().stream()
+                .map(store -> store.spec().key())
+                .collect(Collectors.toSet());
+        return !loaded.ignoredSettings().isEmpty()
+                && applied.stores().stream()
+                        .anyMatch(store -> !latest.contains(store.spec().key()));
     }
 
     /** Who has just written a variable into a file for the service expects the running node to know it. */

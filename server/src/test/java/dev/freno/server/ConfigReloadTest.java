@@ -102,6 +102,15 @@ class ConfigReloadTest {
         assertThat(log.lines()).isEmpty();
     }
 
+    /** A misspelled section removed the running stores, so that /check-if-exists answered 200. */
+    @Test
+    void look_whenAnIgnoredSectionReplacesAServedStore_keepsTheStore() throws IOException {
+        Files.writeString(file, config("", 1).replace("MySQL", "Percona"));
+        look();
+        assertThat(applied).isEmpty();
+        assertThat(reload.status().refused()).singleElement().asString().contains("Stores.Percona", "ignored");
+    }
+
     /** A file that was moved away to be edited took all stores and logins with it. */
     @Test
     void look_whileTheFileIsGone_keepsWhatWasRead() throws IOException {

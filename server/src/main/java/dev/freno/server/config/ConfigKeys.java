@@ -1,7 +1,9 @@
 package dev.freno.server.config;
 
 import dev.freno.server.config.Problem.Place;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All keys of the configuration: those of the core, and what features add. {@link Section} takes types, bounds and
@@ -95,7 +98,7 @@ public final class ConfigKeys {
                 Ask | `all`, `replicas`, `primary` | "all" | | whom to ask: all listed hosts, those that replicate, or the primary. The lag of MySQL is always that of the replicas. Named metrics in seconds do not inherit `primary`
                 Primary | string: `host`, `host:port` | | | the primary, if freno [cannot find it](mysql.md#when-the-primary-cannot-be-asked)
                 MetricIsAge | boolean | false | | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
-                ThrottleThreshold | number from 0 | 0 | original, guards | the highest value at which apps may write; for the lag, in seconds
+                ThrottleThreshold | number from 0 | | original, guards | the highest value at which apps may write. For the lag, it is in seconds or a duration such as `"500ms"`, and 1 by default; for your own query, the default is 0
                 Watch | boolean | false | | record the metric, but never refuse writes for its value; on by default for `snapshot`, and for `busy` without a threshold
                 Foresight | boolean | false | guards | refuse writes when the lag is [about to pass the threshold](lag.md#foresight)
                 ProbeIntervalMillis | integer, 1–60000 | 50 | | time between two questions to a host; how often the primary is asked for its position depends on the [threshold](databases.md#questions)
@@ -190,6 +193,15 @@ public final class ConfigKeys {
     /** What is called like the keys that guard means the same kind of thing. */
     private static final Pattern LIKE_GUARDS = Pattern.compile("(required|fail|recovery|max).*|.*threshold");
 
+    private static final Pattern STORE_KEY =
+            Pattern.compile("(?i)clusters?|hosts|(haproxy|proxysql|vitess|patroni|dns|statichosts)settings");
+
+    /** Matches SSLMode, UseTLS and ssl_ca, but not AccessLog or TTLSecs. */
+    private static final Pattern TLS_KEY =
+            Pattern.compile("(?i:(ssl|tls).*|.*(ssl|tls)|.*(_ssl|_tls|cert|encrypt).*)|.*(SSL|Ssl|(?<!T)TLS|Tls).*");
+
+    private static final Pattern INSIDE_TLS = Pattern.compile(".*(TLS|tls_server_config)\\.[^.]*");
+
     /** How many letters of a key may be too many, missing or wrong. */
     private static final int MAX_SLIPS = 2;
 
@@ -273,6 +285,17 @@ public final class ConfigKeys {
                     isBounded && range.group(2) != null ? Double.parseDouble(range.group(2)) : most);
         }
 
+        /** The unit of time that the key's name ends with; null if the key is no duration. */
+        @Nullable ChronoUnit timeUnit() {
+            if (name.endsWith("Millis")) {
+                return ChronoUnit.MILLIS;
+            }
+            if (name.endsWith("Seconds") || name.endsWith("Secs")) {
+                return ChronoUnit.SECONDS;
+            }
+            return name.endsWith("Minutes") ? ChronoUnit.MINUTES : name.endsWith("Hours") ? ChronoUnit.HOURS : null;
+        }
+
         String defaultText() {
             return byDefault.replace("\"", "");
         }
@@ -328,10 +351,12 @@ public final class ConfigKeys {
      * refuse more, or protects it, must not be passed over: the operator would take a store for guarded that is not, or
      * a node for protected.
      *
-     * @param key in lower case
+     * @param member the key with its value
      * @param known the keys that its object can have, in lower case
      */
-    void reportUnknown(String key, Set<String> known, Place place, Context context) {
+    void reportUnknown(Json member, Set<String> known, Context context) {
+        String key = member.name().toLowerCase(Locale.ROOT);
+        Place place = member.place();
         boolean isOfStore = known.contains("throttlethreshold");
         if (isOfStore && key.equals("proxysqlcapacitysettings")) { // the original had it for some weeks
             context.problem(
@@ -367,9 +392,50 @@ public final class ConfigKeys {
         }
         if (isOfStore && LIKE_GUARDS.matcher(key).matches()) {
             context.problem(place, RISK + "correct or remove it");
-        } else {
+        } else if (isSetAside) {
             context.warning(place, UNKNOWN);
+        } else if (describesStore(member)) {
+            context.ignored(
+                    place,
+                    UNKNOWN + ", so the stores in it are ignored. A store belongs in Stores.MySQL.Clusters.NAME or"
+                            + " Stores.PostgreSQL.Clusters.NAME. To set a key aside, begin its name with _");
+        } else if ((TLS_KEY.matcher(member.name()).matches() && !member.isEmpty())
+                || INSIDE_TLS.matcher(place.path()).matches()) {
+            context.ignored(
+                    place,
+                    "this TLS setting is ignored: its name or value is not known here, or another key overrides it."
+                            + (isOfStore
+                                    ? " Write \"TLS\": {\"Mode\": \"verify-full\", \"CA\": FILE}"
+                                    : suggestion(key, known, " Did you mean ")));
+        } else {
+            context.warning(place, UNKNOWN + suggestion(key, known, ": did you mean "));
         }
+    }
+
+    /** Whether an unknown key is a section of {@code Stores}, or contains clusters or hosts outside of a known cluster. */
+    private static boolean describesStore(Json member) {
+        String path = member.place().path();
+        if (path.equals("Stores." + member.name())) {
+            return (member.isObject() || member.isList()) && !member.isEmpty();
+        }
+        return !path.contains(".Clusters.") && containsStoreKey(member);
+    }
+
+    private static boolean containsStoreKey(Json value) {
+        return (STORE_KEY.matcher(value.name()).matches() && !value.isEmpty())
+                || value.parts().stream().anyMatch(ConfigKeys::containsStoreKey);
+    }
+
+    /** Names the known key that differs from a mistyped key in few letters; empty if there is none. */
+    private String suggestion(String key, Set<String> known, String introduction) {
+        return byName.keySet().stream()
+                .map(name -> name.substring(name.lastIndexOf('.') + 1))
+                .filter(name -> known.contains(name.toLowerCase(Locale.ROOT)))
+                .filter(name -> distance(key, name.toLowerCase(Locale.ROOT)) <= Math.min(MAX_SLIPS, name.length() / 4))
+                .min(Comparator.comparingInt((String name) -> distance(key, name.toLowerCase(Locale.ROOT)))
+                        .thenComparing(Comparator.naturalOrder()))
+                .map(name -> introduction + name + "?")
+                .orElse("");
     }
 
     /** How many letters have to be added, removed or replaced to make one word of the other. */

@@ -117,6 +117,7 @@ public final class ConfigLoader {
         return from.files().stream()
                 .map(file -> JsonFile.read(file, from.mustExist(), context))
                 .filter(Objects::nonNull)
+                .map(TlsAliases::translate)
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
@@ -196,6 +197,11 @@ public final class ConfigLoader {
     /** What came of reading the configuration. Problems and warnings are ordered by source and line. */
     public sealed interface ConfigResult {
         List<Problem> warnings();
+
+        /** The warnings about stores and TLS settings that have no effect. */
+        default List<Problem> ignoredSettings() {
+            return warnings().stream().filter(Problem::isIgnoredSetting).toList();
+        }
 
         record Loaded(NodeConfig config, List<Problem> warnings) implements ConfigResult {
             public Loaded {

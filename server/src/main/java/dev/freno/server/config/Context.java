@@ -14,11 +14,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What one reading of a configuration shares: the variables that it can name, and what was found. For one thread. */
+/** The state of one reading of a configuration: the environment variables, and the problems found so far. Not thread-safe. */
 final class Context {
     /** The longest text of a problem or warning, and the longest path; what is longer is cut. */
     static final int MAX_LENGTH = 400;
@@ -33,6 +35,7 @@ final class Context {
     private final ConfigKeys keys;
     private final List<String> live;
     private final Set<Problem> problems = new LinkedHashSet<>();
+    private final Set<Problem> tolerated = new LinkedHashSet<>();
     private final Set<Problem> warnings = new LinkedHashSet<>();
     private final Map<String, Object> untilRestart = new LinkedHashMap<>();
 
@@ -53,7 +56,35 @@ final class Context {
     }
 
     void problem(Place place, String text) {
-        problems.add(tidy(place, text));
+        Problem problem = tidy(place, text);
+        if (!tolerated.contains(problem)) {
+            problems.add(problem);
+        }
+    }
+
+    /** Warns that a store or a TLS setting has no effect. See {@link Problem#isIgnoredSetting}. */
+    void ignored(Place place, String text) {
+        Problem warning = tidy(place, text);
+        warnings.add(new Problem(warning.place(), warning.text(), true));
+    }
+
+    /**
+     * Reads a part of the configuration that earlier versions ignored, so that a mistake in this part must not keep a
+     * node from starting. If the reader reports problems, they become warnings, and the result is null.
+     *
+     * @param consequence what the warnings add, such as which stores are ignored
+     */
+    <T> @Nullable T readLeniently(Supplier<T> reader, String consequence) {
+        Set<Problem> earlier = Set.copyOf(problems);
+        T result = reader.get();
+        List<Problem> added =
+                problems.stream().filter(problem -> !earlier.contains(problem)).toList();
+        for (Problem problem : added) {
+            problems.remove(problem);
+            tolerated.add(problem);
+            ignored(problem.place(), problem.text() + ". " + consequence);
+        }
+        return added.isEmpty() ? result : null;
     }
 
     void warning(Place place, String text) {
@@ -81,32 +112,51 @@ final class Context {
     }
 
     /**
-     * The text with each <code>${NAME}</code> replaced, once.
+     * Replaces each <code>${NAME}</code> and <code>${NAME:-default}</code> in the text. Values of variables are not
+     * expanded again.
      *
-     * @throws IllegalArgumentException if one is not set; each of them is then a problem
+     * @throws IllegalArgumentException if a variable is not set; each such variable is reported as a problem
      */
     String expand(String text, Place place) {
         if (ACCOUNT.matcher(text).find()) {
             warnOfSecretIn(place.source());
         }
-        List<String> missing = VARIABLE.matcher(text)
-                .results()
-                .filter(variable -> !environment.containsKey(variable.group(1)))
-                .map(variable -> Problem.VARIABLE + variable.group() + " is not set")
-                .toList();
-        missing.forEach(problem -> problem(place, problem));
-        if (!missing.isEmpty()) {
-            throw new IllegalArgumentException(missing.getFirst());
-        }
-        VARIABLE.matcher(text)
-                .results()
-                .filter(variable ->
-                        environment.getOrDefault(variable.group(1), "").endsWith("\n"))
-                .forEach(variable -> warning(
+        for (MatchResult variable : VARIABLE.matcher(text).results().toList()) {
+            String value = valueOf(variable);
+            if (value == null) {
+                problem(place, notSet(variable));
+            } else if (value.endsWith("\n")) {
+                warning(
                         place,
-                        variable.group() + " ends with a line end, which counts as a part of the value: remove it"));
-        return VARIABLE.matcher(text)
-                .replaceAll(variable -> Matcher.quoteReplacement(environment.getOrDefault(variable.group(1), "")));
+                        variable.group() + " ends with a line end, which counts as a part of the value: remove it");
+            }
+        }
+        return VARIABLE.matcher(text).replaceAll(variable -> {
+            String value = valueOf(variable);
+            if (value == null) {
+                throw new IllegalArgumentException(notSet(variable));
+            }
+            return Matcher.quoteReplacement(value);
+        });
+    }
+
+    /** Like {@link #expand}, but reports nothing, and returns null if a variable is not set. */
+    @Nullable String expandIfSet(String text) {
+        return VARIABLE.matcher(text).results().anyMatch(variable -> valueOf(variable) == null)
+                ? null
+                : VARIABLE.matcher(text)
+                        .replaceAll(variable -> Matcher.quoteReplacement(String.valueOf(valueOf(variable))));
+    }
+
+    /** As in a shell, the text after {@code :-} replaces a variable that is unset or empty. */
+    private @Nullable String valueOf(MatchResult variable) {
+        String[] nameAndDefault = variable.group(1).split(":-", 2);
+        String value = environment.get(nameAndDefault[0]);
+        return nameAndDefault.length == 2 && (value == null || value.isEmpty()) ? nameAndDefault[1] : value;
+    }
+
+    private static String notSet(MatchResult variable) {
+        return Problem.VARIABLE + variable.group() + " is not set";
     }
 
     /** Warns, once for each file, if everybody can read one that has a secret in it. */

@@ -43,7 +43,7 @@ public sealed interface GroupSettings {
         GroupSettings backend = MySqlBackend.read(root, host, identity, secrets);
         GroupSettings raft = Raft.read(root, isRaft, secrets);
         if (!host.isEmpty() && root.find("RaftTLS") != null) {
-            root.warning(
+            root.ignored(
                     "RaftTLS",
                     "has no effect with a MySQL backend: protect the connections between nodes with GroupSecret");
         }

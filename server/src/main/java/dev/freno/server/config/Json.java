@@ -2,9 +2,15 @@ package dev.freno.server.config;
 
 import com.fasterxml.jackson.core.JsonToken;
 import dev.freno.server.config.Problem.Place;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @param parts the members of an object, or the items of a list
  */
 record Json(Context context, String name, Place place, JsonToken type, String literal, List<Json> parts) {
+    private static final Pattern INTEGER = Pattern.compile("-?\\d+");
+    private static final Pattern NUMBER =
+            Pattern.compile("-?(\\d{1,30}(\\.\\d{1,30})?|\\.\\d{1,30})([eE][-+]?\\d{1,3})?");
+    private static final Pattern DURATION = Pattern.compile("(?i)(\\d{1,12}(?:\\.\\d{1,9})?) ?(ms|s|sec|m|min|h)");
+
+    /** How a shell names a variable, which people expect to work here. */
+    private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$[A-Z][A-Z0-9]*(_[A-Z0-9]+)+");
+
     /** A value that is in no file: a text, a number, a boolean, or a list of texts. */
     static Json of(Context context, Place place, Object value) {
         List<Json> parts = value instanceof List<?> list
@@ -42,6 +56,11 @@ record Json(Context context, String name, Place place, JsonToken type, String li
     Json as(String key) {
         Json member = new Json(context, key, place, type, literal, parts);
         return new Json(context, name, place, JsonToken.START_OBJECT, "", List.of(member));
+    }
+
+    /** The same object with other members. */
+    Json withParts(List<Json> members) {
+        return new Json(context, name, place, type, literal, members);
     }
 
     boolean isObject() {
@@ -88,7 +107,11 @@ record Json(Context context, String name, Place place, JsonToken type, String li
                 ? type.isScalarValue() ? literal : kind()
                 // It may have a password.
                 : literal.contains("://") ? "a URL" : "\"" + literal + "\"";
-        return new IllegalArgumentException("expected " + expected + ", found " + shown);
+        // The variable's value is not shown: a wrong name can lead to a password.
+        String remark = hasVariable() && !expected.contains("list") && !expected.contains("object")
+                ? ", whose variable contains something else"
+                : "";
+        return new IllegalArgumentException("expected " + expected + ", found " + shown + remark);
     }
 
     /** What the reader makes of it; null where it refuses, which is then a problem. */
@@ -114,42 +137,89 @@ record Json(Context context, String name, Place place, JsonToken type, String li
             throw new IllegalArgumentException("expected a string, found " + kind());
         }
         String revealed = context.expand(literal, place);
+        if (SHELL_VARIABLE.matcher(literal).matches()) {
+            context.warning(place, "is used as it is written. To read it from a variable, write braces: ${NAME}");
+        }
         if (!literal.isEmpty() && literal.equals(revealed)) {
             context.warnOfSecretIn(place.source());
         }
         return new Secret(revealed);
     }
 
-    int integer(int min, int max) {
-        if (type != JsonToken.VALUE_NUMBER_INT) {
+    /**
+     * Reads a whole number, which can come from a variable.
+     *
+     * @param unit what the number counts, if the key also takes a duration such as {@code "2s"}; otherwise null
+     */
+    int integer(int min, int max, @Nullable ChronoUnit unit) {
+        String digits = isText() ? numberInText(unit, "an integer") : literal;
+        if (isText() ? !INTEGER.matcher(digits).matches() : type != JsonToken.VALUE_NUMBER_INT) {
             throw isNot("an integer");
         }
-        double exactEnough = Double.parseDouble(literal);
+        double exactEnough = Double.parseDouble(digits);
         if (exactEnough < min || exactEnough > max) {
-            throw new IllegalArgumentException(literal + " is not within " + min + " to " + max);
+            throw new IllegalArgumentException(digits + " is not within " + min + " to " + max);
         }
-        return Integer.parseInt(literal);
+        return Integer.parseInt(digits);
     }
 
+    /** Reads a number, which can come from a variable. A duration such as {@code "500ms"} is converted to seconds. */
     double number(double min) {
-        if (!type.isNumeric()) {
+        if (!type.isNumeric() && !isText()) {
             throw isNot("a number");
         }
-        double value = Double.parseDouble(literal);
+        String digits = isText() ? numberInText(ChronoUnit.SECONDS, "a number") : literal;
+        double value = Double.parseDouble(digits);
         if (!Double.isFinite(value)) {
-            throw new IllegalArgumentException(literal + " is not a finite number");
+            throw new IllegalArgumentException(digits + " is not a finite number");
         }
         if (value < min) {
-            throw new IllegalArgumentException(literal + " is less than " + (long) min);
+            throw new IllegalArgumentException(digits + " is less than " + (long) min);
         }
         return value + 0.0; // turns a negative zero into a plain one
     }
 
+    /** Whether this is a text with a unit of time, such as {@code "1s"}. */
+    boolean isDuration() {
+        String text = isText() ? context.expandIfSet(literal) : null;
+        return text != null && DURATION.matcher(text.strip()).matches();
+    }
+
+    /** Returns the digits of a number that a variable contains, or of a duration converted to the unit. */
+    private String numberInText(@Nullable ChronoUnit unit, String expected) {
+        String text = text();
+        Matcher duration = DURATION.matcher(text);
+        if (unit != null && duration.matches()) {
+            ChronoUnit writtenUnit =
+                    switch (duration.group(2).toLowerCase(Locale.ROOT)) {
+                        case "ms" -> ChronoUnit.MILLIS;
+                        case "s", "sec" -> ChronoUnit.SECONDS;
+                        case "m", "min" -> ChronoUnit.MINUTES;
+                        default -> ChronoUnit.HOURS;
+                    };
+            return new BigDecimal(duration.group(1))
+                    .multiply(BigDecimal.valueOf(writtenUnit.getDuration().toMillis()))
+                    .divide(BigDecimal.valueOf(unit.getDuration().toMillis()), MathContext.DECIMAL64)
+                    .stripTrailingZeros()
+                    .toPlainString();
+        }
+        if (!hasVariable() || !NUMBER.matcher(text).matches()) {
+            throw isNot(expected);
+        }
+        return text;
+    }
+
+    private boolean hasVariable() {
+        return isText() && literal.contains("${");
+    }
+
+    /** Reads true or false, which can come from a variable. */
     boolean flag() {
-        if (!type.isBoolean()) {
+        String word = hasVariable() ? text().toLowerCase(Locale.ROOT) : type.isBoolean() ? literal : "";
+        if (!word.equals("true") && !word.equals("false")) {
             throw isNot("true or false");
         }
-        return type == JsonToken.VALUE_TRUE;
+        return word.equals("true");
     }
 
     /** The entries of a list, each with its own place. */

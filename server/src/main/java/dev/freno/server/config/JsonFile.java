@@ -11,17 +11,14 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import dev.freno.server.config.Problem.Place;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one file of JSON: one object, strict but for comments ({@code //} and {@code /*}). */
+/** Reads a file that contains one JSON object. Comments ({@code //} and {@code /*}) and trailing commas are allowed. */
 public final class JsonFile {
     static final int MAX_BYTES = 16 << 20;
 
@@ -31,19 +28,12 @@ public final class JsonFile {
     /** How deep objects and lists may be nested in it. */
     public static final int MAX_DEPTH = 64;
 
-    private static final JsonFactory FACTORY = factory().build();
+    private static final JsonFactory FACTORY = bounded()
+            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+            .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
+            .build();
 
-    /** Only to find out whether a comma too many is what is wrong. */
-    private static final JsonFactory WITH_COMMAS =
-            factory().enable(JsonReadFeature.ALLOW_TRAILING_COMMA).build();
-
-    private static final Pattern DECIMAL_COMMA = Pattern.compile("(-?\\d+),(\\d+)");
-
-    private static JsonFactoryBuilder factory() {
-        return bounded().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS);
-    }
-
-    /** For all parsers of JSON: they refuse what is too long or too deep. */
+    /** Creates parsers that refuse texts beyond {@link #MAX_TEXT} and nesting beyond {@link #MAX_DEPTH}. */
     public static JsonFactoryBuilder bounded() {
         return new JsonFactoryBuilder()
                 .streamReadConstraints(StreamReadConstraints.builder()
@@ -63,7 +53,7 @@ public final class JsonFile {
         this.context = context;
     }
 
-    /** The file's object; null where there is none, which is then a problem unless the file is missing and may be. */
+    /** Returns the file's object, or null after reporting a problem. A missing optional file is null without a problem. */
     static @Nullable Json read(Path file, boolean mustExist, Context context) {
         Place place = new Place(file.toString(), 0, "");
         try (InputStream in = Files.newInputStream(file)) {
@@ -82,84 +72,26 @@ public final class JsonFile {
         return null;
     }
 
-    /** The object in these bytes; null if there is none, which is then a problem. */
+    /** Returns the object in these bytes, or null after reporting a problem. */
     static @Nullable Json parse(byte[] bytes, Place place, Context context) throws IOException {
-        JsonFile reading = null;
         try (JsonParser parser = FACTORY.createParser(bytes)) {
-            reading = new JsonFile(parser, context);
+            JsonFile reading = new JsonFile(parser, context);
             Json content = reading.next() == null ? null : reading.value("", place);
             if (content != null && content.isObject() && reading.next() == null) {
                 return content;
             }
             context.problem(at(place, parser.currentTokenLocation()), "not one JSON object");
         } catch (JacksonException broken) {
-            JsonLocation where = broken.getLocation();
-            if (reading != null && where != null && isRightWithCommas(bytes, where)) {
-                context.problem(
-                        new Place(place.source(), reading.lastLine, ""),
-                        "not valid JSON: a comma too many in line " + reading.lastLine + ", after the last entry");
-                return null;
-            }
-            String column = where == null ? "" : " at column " + where.getColumnNr();
-            String comma = where == null ? null : decimalComma(bytes, where);
+            SyntaxError error = SyntaxError.of(bytes, broken, FACTORY);
+            String position = error.line() == 0 ? "" : " in line " + error.line() + ", column " + error.column();
             context.problem(
-                    at(place, where),
-                    "not valid JSON" + column + ": " + (comma == null ? harmless(broken.getOriginalMessage()) : comma));
+                    new Place(place.source(), error.line(), ""), "not valid JSON" + position + ": " + error.reason());
         }
         return null;
     }
 
     private static Place at(Place place, @Nullable JsonLocation where) {
         return where == null ? place : new Place(place.source(), Math.max(0, where.getLineNr()), "");
-    }
-
-    /** Whether a parser that allows a comma after the last entry gets further than to here. */
-    private static boolean isRightWithCommas(byte[] bytes, JsonLocation broken) throws IOException {
-        try (JsonParser parser = WITH_COMMAS.createParser(bytes)) {
-            while (parser.nextToken() != null) {
-                if (offset(parser.currentTokenLocation()) >= offset(broken)) {
-                    return true;
-                }
-            }
-            return true;
-        } catch (JacksonException otherwise) {
-            return false;
-        }
-    }
-
-    /** In UTF-8 it is counted in bytes, else in characters. */
-    private static long offset(JsonLocation where) {
-        return Math.max(where.getByteOffset(), where.getCharOffset());
-    }
-
-    /**
-     * What to write instead of 1,5, where that is what is broken: a parser takes it for a 1 and something without a
-     * name.
-     */
-    private static @Nullable String decimalComma(byte[] bytes, JsonLocation broken) {
-        Matcher number = new String(bytes, StandardCharsets.UTF_8)
-                .lines()
-                .skip(Math.max(0, broken.getLineNr() - 1L))
-                .map(DECIMAL_COMMA::matcher)
-                .findFirst()
-                .orElse(null);
-        while (number != null && number.find()) {
-            if (number.start(2) == broken.getColumnNr() - 1) {
-                return number.group() + " is no number: write " + number.group(1) + "." + number.group(2);
-            }
-        }
-        return null;
-    }
-
-    /**
-     * A parser's message without what it quotes, which could be a password, and without its advice about its options.
-     */
-    private static String harmless(String message) {
-        if (message.startsWith("Invalid UTF-8")) {
-            return "a character that is not UTF-8: save the file as UTF-8";
-        }
-        return message.replaceAll("'[^']{2,}'", "'…'")
-                .replaceAll(": enable .*|: was expecting \\(JSON .*| \\(start marker .*", "");
     }
 
     /** The value that begins with the current token. */

@@ -4,8 +4,14 @@ package dev.freno.server.config;
  * Why a configuration cannot be used, or what an operator should look at though it can. Never holds a password.
  *
  * @param text what is wrong, naming the offending text; one line of bounded length
+ * @param isIgnoredSetting whether this warning reports a store or a TLS setting that has no effect. A node starts with
+ *     such a configuration, because earlier versions did, but {@code freno config check} does not call it fine
  */
-public record Problem(Place place, String text) {
+public record Problem(Place place, String text, boolean isIgnoredSetting) {
+    public Problem(Place place, String text) {
+        this(place, text, false);
+    }
+
     /** Begins the text of a problem with one. */
     static final String VARIABLE = "environment variable ";
 

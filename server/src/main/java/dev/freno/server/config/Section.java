@@ -174,7 +174,8 @@ public final class Section {
 
     public int integer(String key) {
         ConfigKeys.Key known = context.keys().of(object, key);
-        return read(key, value -> value.integer((int) known.min(), (int) known.max()), (int) known.defaultNumber());
+        return read(key, value -> value.integer((int) known.min(), (int) known.max(), known.timeUnit()), (int)
+                known.defaultNumber());
     }
 
     public Duration millis(String key) {
@@ -182,8 +183,13 @@ public final class Section {
     }
 
     public double number(String key) {
+        return number(key, context.keys().of(object, key).defaultNumber());
+    }
+
+    /** Reads a number whose default depends on other keys. */
+    public double number(String key, double byDefault) {
         ConfigKeys.Key known = context.keys().of(object, key);
-        return read(key, value -> value.number(known.min()), known.defaultNumber());
+        return read(key, value -> value.number(known.min()), byDefault);
     }
 
     public boolean flag(String key) {
@@ -292,6 +298,11 @@ public final class Section {
         context.warning(at(key), text);
     }
 
+    /** Warns that a store or a TLS setting at this key has no effect. See {@link Problem#isIgnoredSetting}. */
+    void ignored(String key, String text) {
+        context.ignored(at(key), text);
+    }
+
     /** The object at a key, which inherits what it lacks from the one that this section would inherit. */
     public Section inheriting(String key) {
         return section(key, parent == null ? null : parent.inheriting(key));
@@ -349,7 +360,7 @@ public final class Section {
     void warnOfUnknownKeys() {
         given.forEach((key, values) -> {
             if (!asked.contains(key)) {
-                values.forEach(value -> context.keys().reportUnknown(key, asked, value.place(), context));
+                values.forEach(value -> context.keys().reportUnknown(value, asked, context));
             }
         });
         sections.values().forEach(Section::warnOfUnknownKeys);

@@ -15,11 +15,17 @@ import org.jspecify.annotations.Nullable;
  * Immutable; thread-safe.
  */
 public interface StoreKind {
+    /** The threshold of the lag if the configuration has none. */
+    double DEFAULT_LAG_SECONDS = 1;
+
     /** What its stores are called in keys and URLs, as {@code mysql}. */
     String type();
 
     /** The section of {@code Stores} that is theirs, as {@code MySQL}. */
     String section();
+
+    /** Another name of that section, as {@code MariaDB}. Its stores have the same {@link #type}. */
+    String sectionAlias();
 
     /** The port of hosts that are named without one, 1 to 65535. */
     int port(Section store);

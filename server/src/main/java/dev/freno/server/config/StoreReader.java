@@ -68,9 +68,41 @@ final class StoreReader {
     /** All stores, by their keys; one without a name or metrics is left out, and is a problem. */
     static List<StoreConfig> readAll(Section stores, Plugins plugins) {
         return plugins.kinds().stream()
-                .flatMap(kind -> new StoreReader(kind, stores.section(kind.section()), plugins).read().stream())
+                .flatMap(kind -> readKind(kind, stores, plugins).stream())
                 .sorted(Comparator.comparing(store -> store.spec().key()))
                 .toList();
+    }
+
+    /**
+     * Reads the section of a kind and its alias, such as {@code MySQL} and {@code MariaDB}. Each has its own defaults.
+     * Earlier versions ignored the alias, so a mistake in that section drops its stores, but is no error.
+     */
+    private static List<StoreConfig> readKind(StoreKind kind, Section stores, Plugins plugins) {
+        StoreReader main = new StoreReader(kind, stores.section(kind.section()), plugins);
+        List<StoreConfig> all = new ArrayList<>(main.read());
+        if (stores.has(kind.sectionAlias())) {
+            List<StoreConfig> aliased = stores.context()
+                    .readLeniently(
+                            () -> new StoreReader(kind, stores.section(kind.sectionAlias()), plugins).readBeside(main),
+                            "So all stores of Stores." + kind.sectionAlias() + " are ignored");
+            all.addAll(aliased == null ? List.of() : aliased);
+        }
+        return all;
+    }
+
+    /** Reads a section whose stores share their URLs with those of the kind's main section. */
+    private List<StoreConfig> readBeside(StoreReader main) {
+        List<StoreConfig> stores = read();
+        clusters.forEach((name, cluster) -> {
+            if (main.clusters.containsKey(name)) {
+                cluster.problem("Stores." + kind.section() + " has a cluster of the same name: rename one of them");
+            }
+        });
+        if (all.isSet("FallbackCluster") && main.all.isSet("FallbackCluster")) {
+            all.problem("FallbackCluster", "Stores." + kind.section() + " has one, too: remove one of them");
+        }
+        all.warnOfUnknownKeys();
+        return stores;
     }
 
     private List<StoreConfig> read() {
@@ -236,8 +268,15 @@ final class StoreReader {
         metrics.forEach((name, metric) -> {
             checkName("metric", name, metric);
             KindMetric usual = known.apply(specs.size());
-            if (metric.find("ThrottleThreshold") == null && Double.isNaN(usual.threshold())) {
+            Json threshold = metric.find("ThrottleThreshold");
+            if (threshold == null && Double.isNaN(usual.threshold()) && !isReplicaLag(usual)) {
                 metric.warning("no ThrottleThreshold, so every value above 0 refuses writes");
+            }
+            if (threshold != null
+                    && threshold.isDuration()
+                    && metric.has("ThrottleThreshold")
+                    && usual.measure().fillsUp()) {
+                metric.problem("ThrottleThreshold", "is a duration, but " + name + " is not measured in seconds");
             }
             Section giver = metric.giver("ThrottleThreshold");
             if (usual.equals(SIGNAL) && giver != null && giver != metric && !metric.flag("Watch")) {
@@ -313,8 +352,13 @@ final class StoreReader {
 
     private static double threshold(Section metric, KindMetric usual, boolean isFirst) {
         return Double.isNaN(usual.threshold()) || hasThreshold(metric, usual, isFirst)
-                ? metric.number("ThrottleThreshold")
+                ? metric.number("ThrottleThreshold", isReplicaLag(usual) ? StoreKind.DEFAULT_LAG_SECONDS : 0)
                 : usual.threshold();
+    }
+
+    /** Whether a metric is the lag that freno measures by comparing the replicas with the primary. */
+    private static boolean isReplicaLag(KindMetric metric) {
+        return metric.measure() == Measure.AGE && metric.ask() == Ask.REPLICAS;
     }
 
     /**

@@ -61,7 +61,7 @@ public record Tls(Mode mode, @Nullable Path ca, int caVersion) {
             return new Tls(mode, null);
         }
         if (!mode.looksAtCertificates()) {
-            tls.warning("CA", "not used: only the modes verify-ca and verify-full look at certificates");
+            tls.ignored("CA", "not used: only the modes verify-ca and verify-full look at certificates");
         }
         try {
             return new Tls(mode, ca, Arrays.hashCode(Files.readAllBytes(ca)));

@@ -123,7 +123,7 @@ class ClusterConfigTest {
         ConfigResult lower = fixture.load(cluster("\"ThrottleThreshold\":0.019"));
         assertThat(kindOf(ConfigFixture.config(lower).stores().getFirst()).queries())
                 .containsExactly(MetricQuery.Named.COARSE_LAG);
-        assertThat(fixture.warnings(lower)).singleElement().asString().contains("own word");
+        assertThat(fixture.warnings(lower)).singleElement().asString().contains("uses Seconds_Behind_Source");
         // The primary has no lag: with it in the list, every check was 500.
         assertThat(metric("\"ThrottleThreshold\":0.019").ask()).isEqualTo(MetricSpec.Ask.REPLICAS);
         assertThat(fixture.warnings(

@@ -173,7 +173,6 @@ class ConfigFilesTest {
                 "null",
                 "{} {}",
                 "{",
-                "{\"A\":1,}",
                 "# c\n{}",
                 "{'A':1}",
                 "{\"A\":NaN}",
@@ -197,7 +196,8 @@ class ConfigFilesTest {
     @Test
     void load_whenJsonIsBroken_theProblemNamesLineAndColumnAndNoContent() {
         assertThat(fixture.problems("{\n  \"Password\": hunter2\n}"))
-                .containsExactly("freno.json:2: not valid JSON at column 15: Unrecognized token '…'");
+                .containsExactly(
+                        "freno.json:2: not valid JSON in line 2, column 15: unexpected 'h': write text in double quotes");
     }
 
     /**
@@ -209,7 +209,7 @@ class ConfigFilesTest {
         assertThat(fixture.problems("{\n  \"Domain\": \"d\"\n"))
                 .singleElement()
                 .asString()
-                .startsWith("freno.json:3: not valid JSON at column 1: Unexpected end-of-input");
+                .contains("the file ends too early");
     }
 
     /** As editors on Windows save it. */
@@ -230,7 +230,7 @@ class ConfigFilesTest {
         Files.writeString(file, "\uFEFF{\"Domain\": \"d\"\n \"RaftDataDir\": \"/d\"}", StandardCharsets.UTF_16LE);
         assertThat(load(ConfigSources.only(file)))
                 .asString()
-                .contains(":2: not valid JSON at column 2")
+                .contains(":2: not valid JSON in line 2, column 2")
                 .doesNotContain("too many");
     }
 
@@ -238,7 +238,7 @@ class ConfigFilesTest {
     @Test
     void load_whenANumberHasAComma_theProblemSaysHowToWriteIt() {
         assertThat(fixture.problems("{\n  \"ThrottleThreshold\": 1,5,\n  \"Domain\": \"d\"\n}"))
-                .containsExactly("freno.json:2: not valid JSON at column 26: 1,5 is no number: write 1.5");
+                .containsExactly("freno.json:2: not valid JSON in line 2, column 26: 1,5 is no number: write 1.5");
     }
 
     @Test

@@ -112,22 +112,17 @@ class NodeConfigTest {
                         new StoreSpec(
                                 new StoreKey("mysql", "c"),
                                 List.of(new MetricSpec(
-                                        "default", 0, 1_200_000_000L, Measure.SECONDS, false, MetricSpec.Ask.REPLICAS)),
+                                        "default", 1, 1_700_000_000L, Measure.AGE, false, MetricSpec.Ask.REPLICAS)),
                                 IgnoreRules.NONE),
                         new MySqlSettings(
-                                "", Secret.NONE, "", Tls.DISABLED, null, List.of(MetricQuery.Named.COARSE_LAG)),
+                                "", Secret.NONE, "", Tls.DISABLED, null, List.of(MetricQuery.Named.USUAL_LAG)),
                         new ProbeSettings(Duration.ofMillis(50), Duration.ZERO, Duration.ofSeconds(1)),
                         new SourceSettings.Static(List.of(new InstanceKey("h", 3306))),
                         List.of(),
                         null,
                         Map.of(),
                         ConfigFixture.config(result).stores().getFirst().features()));
-        assertThat(fixture.warnings(result))
-                .containsExactlyInAnyOrder(
-                        "freno.json:1: Stores.MySQL.Clusters.c: no ThrottleThreshold, so every value above 0 refuses writes",
-                        "freno.json:1: Stores.MySQL.Clusters.c.ThrottleThreshold: the primary's position cannot keep one below"
-                                + " 0.02, so that the replicas' own word counts: whole seconds, and 0 on a slow or dead link."
-                                + " If that is meant, say \"MetricQuery\": \"replication-lag\", \"Ask\": \"replicas\"");
+        assertThat(fixture.warnings(result)).isEmpty();
     }
 
     /** The second file is the first one as it was in 1.0; a key that comes later has a test of its own. */

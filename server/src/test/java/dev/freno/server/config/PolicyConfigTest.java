@@ -172,7 +172,9 @@ class PolicyConfigTest {
     @ValueSource(strings = {"IgnoreHost", "ShadowRequiredClusters", "Comment", "CacheMilis"})
     void load_whenAKeyThatCouldOnlyRefuseLessIsUnknown_warns(String key) {
         assertThat(fixture.warnings(fixture.load(cluster("\"" + key + "\":1"))))
-                .containsExactly("freno.json:1: Stores.MySQL.Clusters.c." + key + ": unknown key");
+                .singleElement()
+                .asString()
+                .startsWith("freno.json:1: Stores.MySQL.Clusters.c." + key + ": unknown key");
     }
 
     @Test
@@ -223,9 +225,8 @@ class PolicyConfigTest {
                 "{\"RaftDataDir\": \"/d\",\n \"RaftNodes\": [\"a:1\",\n],\n \"ListenPort\": 1}",
                 "{\n \"RaftDataDir\": \"/d\", // the last one\n\n}"
             })
-    void load_whenThereIsACommaTooMany_namesItsLine(String file) {
-        assertThat(fixture.problems(file))
-                .containsExactly("freno.json:2: not valid JSON: a comma too many in line 2, after the last entry");
+    void load_whenACommaFollowsTheLastEntry_reportsNoSyntaxError(String file) {
+        assertThat(fixture.problems(file)).noneMatch(problem -> problem.contains("JSON"));
     }
 
     @Test

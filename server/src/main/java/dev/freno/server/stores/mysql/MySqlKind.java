@@ -31,6 +31,11 @@ public final class MySqlKind implements StoreKind {
         return "MySQL";
     }
 
+    @Override
+    public String sectionAlias() {
+        return "MariaDB";
+    }
+
     /** As in the original, 0 is the usual port. */
     @Override
     public int port(Section store) {
@@ -78,7 +83,8 @@ public final class MySqlKind implements StoreKind {
     /** @param name null for the only metric of a store that names none */
     private static MetricQuery query(Section metric, @Nullable String name) {
         MetricQuery query = configured(metric, name);
-        if (query == MetricQuery.Named.USUAL_LAG && metric.number("ThrottleThreshold") < LEAST_PROVEN) {
+        if (query == MetricQuery.Named.USUAL_LAG
+                && metric.number("ThrottleThreshold", DEFAULT_LAG_SECONDS) < LEAST_PROVEN) {
             return MetricQuery.Named.COARSE_LAG;
         }
         if (!metric.flag("MetricIsAge")) {

@@ -45,9 +45,9 @@ public record MySqlSettings(
     private static final int MAX_REMEMBERED = 10_000;
 
     private static final String SCHEMA = "information_schema";
-    private static final String COARSE = "the primary's position cannot keep one below " + MySqlKind.LEAST_PROVEN
-            + ", so that the replicas' own word counts: whole seconds, and 0 on a slow or dead link. If that is meant, say"
-            + " \"MetricQuery\": \"replication-lag\", \"Ask\": \"replicas\"";
+    private static final String COARSE = "is below " + MySqlKind.LEAST_PROVEN
+            + ", so freno uses Seconds_Behind_Source, which has whole seconds and is 0 on a slow or dead link. Set it"
+            + " to 1 to measure the true lag. To keep it, write \"MetricQuery\": \"replication-lag\", \"Ask\": \"replicas\"";
 
     public MySqlSettings {
         queries = List.copyOf(queries);

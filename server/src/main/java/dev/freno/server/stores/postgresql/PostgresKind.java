@@ -38,6 +38,11 @@ public final class PostgresKind implements StoreKind {
     }
 
     @Override
+    public String sectionAlias() {
+        return "Postgres";
+    }
+
+    @Override
     public int port(Section store) {
         int port = store.isGiven("Port") ? store.integer("Port") : 0;
         return port == 0 ? DEFAULT_PORT : port;

@@ -1,0 +1,126 @@
+package dev.freno.server.config;
+
+import com.fasterxml.jackson.core.JsonToken;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates the TLS keys of psql and mysql into the {@code TLS} object of a store, before the configuration is read.
+ * For example, {@code "SSLMode": "VERIFY_IDENTITY"} becomes {@code "TLS": {"Mode": "verify-full"}}.
+ *
+ * <p>A key that cannot be translated, or that the {@code TLS} object next to it overrides, stays where it is, and is
+ * later reported as ignored. It is no error, because earlier versions started with such a file.
+ */
+final class TlsAliases {
+    private static final String MODE = "Mode";
+    private static final String CA = "CA";
+
+    /** The key inside {@code TLS} for each alias, which is written here without case and separators. */
+    private static final Map<String, String> KEYS =
+            Map.of("sslmode", MODE, "tlsmode", MODE, "sslrootcert", CA, "sslca", CA);
+
+    private static final Map<String, String> MODES = Map.of(
+            "disable", "disabled",
+            "disabled", "disabled",
+            "require", "required",
+            "required", "required",
+            "verifyca", "verify-ca",
+            "verifyfull", "verify-full",
+            "verifyidentity", "verify-full");
+
+    private TlsAliases() {}
+
+    /** Returns a file's content with the aliases translated in each section of {@code Stores} and in each cluster. */
+    static Json translate(Json file) {
+        return mapChildren(file, "Stores", TlsAliases::translateKind);
+    }
+
+    private static Json translateKind(Json kind) {
+        return mapChildren(translateKeys(kind), "Clusters", TlsAliases::translateKeys);
+    }
+
+    /** Applies a function to each object inside the member with this name. */
+    private static Json mapChildren(Json object, String name, UnaryOperator<Json> function) {
+        return object.withParts(object.parts().stream()
+                .map(member -> member.name().equalsIgnoreCase(name) && member.isObject()
+                        ? member.withParts(member.parts().stream()
+                                .map(child -> child.isObject() ? function.apply(child) : child)
+                                .toList())
+                        : member)
+                .toList());
+    }
+
+    private static Json translateKeys(Json store) {
+        Json tls = store.parts().stream()
+                .filter(member -> member.name().equalsIgnoreCase("TLS"))
+                .findFirst()
+                .orElse(null);
+        if (tls != null && !tls.isObject()) {
+            return store;
+        }
+        List<Json> tlsKeys = new ArrayList<>(tls == null ? List.of() : tls.parts());
+        List<Json> storeKeys = new ArrayList<>();
+        for (Json member : store.parts()) {
+            if (member.name().equalsIgnoreCase("SSL") && member.isObject()) {
+                List<Json> untranslated = new ArrayList<>(member.parts());
+                untranslated.removeIf(inner -> addTranslation("ssl" + inner.name(), inner, tlsKeys));
+                if (!untranslated.isEmpty()) {
+                    storeKeys.add(member.withParts(untranslated));
+                }
+            } else if (!addTranslation(member.name(), member, tlsKeys)) {
+                storeKeys.add(member);
+            }
+        }
+        if (tls != null) {
+            storeKeys.set(storeKeys.indexOf(tls), tls.withParts(tlsKeys));
+        } else if (!tlsKeys.isEmpty()) {
+            storeKeys.add(
+                    new Json(store.context(), "TLS", tlsKeys.getFirst().place(), JsonToken.START_OBJECT, "", tlsKeys));
+        }
+        return store.withParts(storeKeys);
+    }
+
+    /** Adds the translation of an alias to the keys of {@code TLS}. Returns false if there is none to add. */
+    private static boolean addTranslation(String alias, Json value, List<Json> tlsKeys) {
+        String key = KEYS.get(normalize(alias));
+        boolean isSetAside = alias.startsWith("_");
+        if (key == null
+                || isSetAside
+                || tlsKeys.stream().anyMatch(given -> given.name().equalsIgnoreCase(key))) {
+            return false;
+        }
+        String literal = translatedValue(key, value);
+        if (literal == null) {
+            return false;
+        }
+        tlsKeys.add(new Json(value.context(), key, value.place(), JsonToken.VALUE_STRING, literal, List.of()));
+        return true;
+    }
+
+    private static @Nullable String translatedValue(String key, Json value) {
+        String text = value.isText() ? value.context().expandIfSet(value.literal()) : null;
+        if (text == null) {
+            return null;
+        }
+        if (key.equals(MODE)) {
+            return MODES.get(normalize(text));
+        }
+        try {
+            Path file = Path.of(text.strip());
+            return Files.isRegularFile(file) && Files.isReadable(file) ? value.literal() : null;
+        } catch (InvalidPathException noFile) {
+            return null;
+        }
+    }
+
+    private static String normalize(String name) {
+        return name.strip().toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
+    }
+}

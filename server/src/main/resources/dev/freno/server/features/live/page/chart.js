@@ -38,15 +38,16 @@ const runs = (values, there) => values.reduce((runs, value, i) => {
   return runs
 }, [])
 
-const sparkPoints = 181
+/** Sparks have a point for every 5 s. They show the last 15 minutes, or as much as is known after a start. */
+export const sparkSteps = stores => Math.max(1, ...stores.map(store => store.past.length))
 
 /**
- * Load over time. All sparks share one scale: the threshold is at the same height everywhere, linear below it;
+ * Load over the last `steps` points. All sparks share one scale: the threshold is at the same height everywhere, linear below it;
  * above it each doubling is one step, so 1.2 times and 12 times look different and neither leaves the picture.
  */
-export function spark(canvas, loads, gap = 0) {
+export function spark(canvas, loads, steps, gap = 0) {
   const { ctx, width, height } = prepare(canvas), line = Math.round(height * .42)
-  const x = i => (width - gap) * (i + sparkPoints - loads.length) / (sparkPoints - 1) // A young past ends now, too.
+  const x = i => (width - gap) * (i + steps + 1 - loads.length) / steps // The past of a new store ends now, too.
   const y = load => load <= 1 ? height - 1 - load * (height - 1 - line) : line - Math.min(1, Math.log2(load) / 3.5) * (line - 2)
   ctx.lineWidth = 1.4
   for (const [from, to] of runs(loads, true)) {

@@ -1,11 +1,11 @@
-import { spark } from './chart.js'
+import { spark, sparkSteps } from './chart.js'
 import { exempt, isBehind, throttleButton } from './dialog.js'
 import { canvas, h, icon, list, say, settle } from './dom.js'
 import { showEvents } from './events.js'
 import * as words from './words.js'
 import { silent } from './writers.js'
 
-const troublesShown = 5, latestShown = 8
+const troublesShown = 5, latestShown = 8, fewStores = 4, stepMillis = 5000
 
 export default function overview(state) {
   const title = h('h1'), axis = h('div.axis', { 'aria-hidden': 'true' }), troubles = h('ul'), more = h('p.quiet')
@@ -19,7 +19,7 @@ export default function overview(state) {
   const visible = new Set()
   const watcher = new IntersectionObserver(entries => entries.forEach(({ target, isIntersecting }) => {
     visible[isIntersecting ? 'add' : 'delete'](target)
-    if (isIntersecting) drawCell(target)
+    if (isIntersecting) drawCell(target, sparkSteps(state.stores))
   }), { rootMargin: '100px' })
   const makeCell = store => {
     const cell = h('a.cell', { href: words.toStore(store.name), 'data-move': true },
@@ -32,9 +32,10 @@ export default function overview(state) {
   function update(state, find) {
     const stores = worstFirst(state.stores, state.now), held = stores.filter(words.refuses).sort((a, b) => b.waiting.length - a.waiting.length)
     const last = state.events.find(event => event.type === 'OK' && !event.host && event.store)
+    const steps = sparkSteps(state.stores)
     say(title, words.headline(state))
-    say(axis, held.length > 0 && [state.now - 900_000, state.now].map((t, i) => h('span', null, i && state.connected ? 'now' : words.clock(t))))
-    list(troubles, held.slice(0, troublesShown), store => store.name, store => makeTrouble(state, store), (row, store) => drawTrouble(row, store, state.now))
+    say(axis, held.length > 0 && [state.now - steps * stepMillis, state.now].map((t, i) => h('span', null, i && state.connected ? 'now' : words.clock(t))))
+    list(troubles, held.slice(0, troublesShown), store => store.name, store => makeTrouble(state, store), (row, store) => drawTrouble(row, store, state.now, steps))
     say(more, held.length > troublesShown ? `And ${held.length - troublesShown} more, first in the list below.`
       : !held.length && last && `The last one to refuse was ${words.short(last.store)}, until ${words.instant(last.at)}.`)
 
@@ -48,7 +49,8 @@ export default function overview(state) {
     say(caption, find ? `${found.length} of ${stores.length} stores match “${find}”` : 'All stores, worst first',
       h('span.quiet', null, `${known(state)}, the line is the threshold`))
     list(cells, found, store => store.name, makeCell, (cell, store) => { cell.store = store })
-    visible.forEach(drawCell)
+    cells.classList.toggle('few', found.length <= fewStores)
+    visible.forEach(cell => drawCell(cell, steps))
     showEvents(latest, mostImportant(state.events))
   }
   return { element, update, close: () => watcher.disconnect() }
@@ -80,27 +82,28 @@ function letGo(store) {
     'data-let-go': waiting.length === 1 ? waiting[0] : '', 'aria-label': `${text} although ${short} is behind` }, text)
 }
 
-function drawTrouble({ firstChild: text, lastChild: chart }, store, now) {
+function drawTrouble({ firstChild: text, lastChild: chart }, store, now, steps) {
   const sign = words.sign(store)
   say(text,
     h('h2', null, icon(sign, sign), h('a', { href: words.toStore(store.name) }, store.short),
       store.since && h('span', null, `for ${words.span(now - store.since)}, since ${words.clock(store.since)}`)),
-    h('p', null, words.cause(store), silent(store)), h('p', null, words.waiting(store.waiting), words.links(store.waiting, words.toApp), letGo(store)))
-  spark(chart.firstChild, [...store.past, store.load])
+    h('p', null, words.cause(store), silent(store)), store.hint && h('p.advice', null, words.sentence(store.hint)),
+    h('p', null, words.waiting(store.waiting), words.links(store.waiting, words.toApp), letGo(store)))
+  spark(chart.firstChild, [...store.past, store.load], steps)
 }
 
-function drawCell(cell) {
+function drawCell(cell, steps) {
   const { store, firstChild: text, lastChild: chart } = cell, sign = words.sign(store)
   cell.className = `cell ${sign}`
   say(text, sign !== 'ok' && icon(sign, sign), store.held?.length > 0 && icon('hand', 'apps are throttled'), h('b', null, store.short),
     h('span', null, ` ${words.amount(store.value, store.unit)}`), store.value != null && h('small', null, ` of ${words.threshold(store)}`))
-  spark(chart, [...store.past, store.load], 14)
+  spark(chart, [...store.past, store.load], steps, 14)
 }
 
-/** After a start the curves are short: without a word that looks as if nothing had gone on. */
+/** Names the time that the curves span, which is shorter after a start. */
 function known({ stores, now }) {
-  const steps = Math.max(...stores.map(store => store.past.length))
-  return steps < 170 ? `known since ${words.clock(now - steps * 5000)}` : 'last 15 minutes'
+  const steps = sparkSteps(stores)
+  return steps < 170 ? `known since ${words.clock(now - steps * stepMillis)}` : 'last 15 minutes'
 }
 
 /** What people have changed and is in force, the first to end first. */

@@ -9,6 +9,7 @@ import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Throttle;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import java.util.ArrayList;
@@ -196,13 +197,43 @@ public final class Decision {
         }
         boolean refusedElsewhere =
                 decisive.reason() == Reason.OK && !evidence.shareDomainHealthy() && request.origin() != Origin.INTERNAL;
-        Verdict.Measured measured =
-                new Verdict.Measured(refusedElsewhere ? Reason.SHARE_DOMAIN : decisive.reason(), decisive, findings);
+        Reason reason = refusedElsewhere ? Reason.SHARE_DOMAIN : decisive.reason();
+        Finding lag = findings.size() == 1 ? decisive : findLag(findings, metrics, decisive);
+        Verdict.Measured measured = new Verdict.Measured(reason, decisive, lag, findings, null);
         // A store that recovers is less behind than one that an exempt app may already write to.
         Exemption rule = refusedElsewhere || measured.isBehind() || measured.reason() == Reason.RECOVERING
                 ? exemption(request, evidence)
                 : null;
         return rule == null ? measured : new Verdict.Exempt(rule, measured);
+    }
+
+    /**
+     * Finds the replication lag among the findings of a store: its first metric in seconds that the replicas report,
+     * or else the metric named {@code lag}, or else the first metric, which can be a heartbeat query. If a PostgreSQL
+     * primary reports a higher lag of its standbys, that lag is returned.
+     *
+     * @param fallback returned if the lag has no value, which is possible if it is only watched
+     */
+    private static Finding findLag(List<Finding> findings, List<MetricSpec> metrics, Finding fallback) {
+        Finding lag = findings.getFirst();
+        for (int i = findings.size() - 1; i >= 0; i--) {
+            MetricSpec metric = metrics.get(i);
+            boolean isSeconds = metric.isAge() || metric.measure() == Measure.SECONDS;
+            if ((isSeconds && metric.ask().isOfHosts()) || metric.name().equals("lag")) {
+                lag = findings.get(i);
+            }
+        }
+        for (int i = 0; i < findings.size(); i++) {
+            if (isStandbyLag(metrics.get(i)) && findings.get(i).value() > lag.value()) {
+                lag = findings.get(i);
+            }
+        }
+        return lag.reason().hasValue() ? lag : fallback;
+    }
+
+    /** Whether a metric is the lag of standbys that freno watches through their primary. */
+    private static boolean isStandbyLag(MetricSpec metric) {
+        return metric.isAge() && metric.ask() == MetricSpec.Ask.FOLLOWERS;
     }
 
     private static List<Finding> find(CheckRequest request, StoreState store, long nowNanos) {
@@ -227,9 +258,10 @@ public final class Decision {
         findings.add(found);
         for (int i = 1; i < metrics.size(); i++) {
             MetricSpec metric = metrics.get(i);
+            // The threshold of a read check limits the lag of all replicas, wherever that lag is measured.
             findings.add(find(
                     metric,
-                    metric.threshold(),
+                    own != null && isStandbyLag(metric) ? own : metric.threshold(),
                     metric.foresight(),
                     store.aggregates().get(i),
                     nowNanos));

@@ -466,6 +466,34 @@ class DecisionTest {
         }
     }
 
+    private static StoreState storeOf(List<MetricSpec> metrics, Aggregate... aggregates) {
+        return new StoreState(
+                new StoreSpec(new StoreKey("mysql", "s"), metrics, IgnoreRules.NONE), List.of(aggregates));
+    }
+
+    private static final MetricSpec LAG = new MetricSpec("replicas", 1, 1_000, Measure.AGE, false);
+    private static final MetricSpec STANDBYS =
+            new MetricSpec("standbys", 1, 1_000, Measure.AGE, false, MetricSpec.Ask.FOLLOWERS);
+
+    /** The Ruby client of the original took 40 running threads for 40 s of lag. */
+    @Test
+    void decide_whenAnotherMetricComesFirstAndIsNearerToItsThreshold_stillFindsTheLag() {
+        StoreState store = storeOf(List.of(new MetricSpec("load", 50, 1_000), LAG), collected(40), collected(0.1));
+        Verdict.Measured verdict = (Verdict.Measured) decide(write("a"), evidence(store));
+        assertThat(verdict.decisive().value()).isEqualTo(40);
+        assertThat(verdict.lag().value()).isEqualTo(0.1);
+    }
+
+    @Test
+    void decide_whenThePrimaryReportsItsStandbys_theirLagIsTheLagAlsoForReadChecks() {
+        StoreState store = storeOf(List.of(LAG, STANDBYS), collected(0), collected(0.5));
+        assertThat(((Verdict.Measured) decide(write("a"), evidence(store)))
+                        .lag()
+                        .value())
+                .isEqualTo(0.5);
+        assertThat(decide(read(0.2), evidence(store)).reason()).isEqualTo(Reason.THRESHOLD_EXCEEDED);
+    }
+
     private static Throttle throttle(double ratio) {
         return new Throttle("a", null, ratio, Expiry.NEVER, RuleOrigin.at(0));
     }

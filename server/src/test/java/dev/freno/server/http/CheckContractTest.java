@@ -2,6 +2,7 @@ package dev.freno.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.core.reading.Reading;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
@@ -43,6 +44,16 @@ class CheckContractTest {
 
     private int status(String target) throws Exception {
         return node.get(target).status();
+    }
+
+    /** The Ruby client of the original reads Value as seconds of lag, and got the number of threads. */
+    @Test
+    void check_ofSeveralMetricsThatAllow_hasTheLagAsItsValue() throws Exception {
+        var now = node.moments.now();
+        node.stores.two.accept(TestStores.HOST, 1, Reading.measured(190, now.nanos()), now);
+        assertThat(node.get("/check/app/mysql/two").body())
+                .startsWith("{\"StatusCode\":200,\"Value\":0.25,\"Threshold\":1,")
+                .contains("\"Value\":190");
     }
 
     @Test

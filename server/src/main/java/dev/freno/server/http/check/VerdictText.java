@@ -104,8 +104,9 @@ public final class VerdictText {
                 };
         double threshold =
                 switch (verdict) {
-                    case Verdict.Measured measured -> measured.decisive().threshold();
-                    case Verdict.Exempt exempt -> exempt.refusal().decisive().threshold();
+                    case Verdict.Measured measured -> reported(measured, status).threshold();
+                    case Verdict.Exempt exempt ->
+                        reported(exempt.refusal(), status).threshold();
                     case Verdict.AppDenied denied -> denied.threshold();
                     case Verdict.LowPriorityDenied denied -> denied.threshold();
                     case Verdict.UnknownStore unknown -> unknown.threshold();
@@ -115,7 +116,7 @@ public final class VerdictText {
                 || verdict instanceof Verdict.NoLeader
                 || (verdict instanceof Verdict.UnknownStore unknown && !unknown.typeKnown()));
         json.put("StatusCode", status)
-                .put("Value", found == null ? 0 : found.decisive().value())
+                .put("Value", found == null ? 0 : reported(found, status).value())
                 .put("Threshold", threshold)
                 .put("Message", message(verdict))
                 .putKnown("MetricName", namesStore ? store : null);
@@ -134,7 +135,7 @@ public final class VerdictText {
             // If another store or group refuses, no host of this one is the cause.
             if (status == HttpResponseStatus.OK.code()
                     || found.reason() == found.decisive().reason()) {
-                putOrigin(found.decisive());
+                putOrigin(reported(found, status));
             }
             if (found.findings().size() > 1) {
                 json.openArray("Metrics");
@@ -165,6 +166,11 @@ public final class VerdictText {
         }
     }
 
+    /** The finding at the top level of a body: the lag if the app may write, and otherwise the cause of the refusal. */
+    private static Finding reported(Verdict.Measured verdict, int status) {
+        return status == HttpResponseStatus.OK.code() ? verdict.lag() : verdict.decisive();
+    }
+
     /** Why the first store refuses that does so by itself. */
     public static String message(Verdict verdict) {
         if (!(verdict instanceof Verdict.Measured measured)) {
@@ -177,9 +183,9 @@ public final class VerdictText {
     /** The combined answer stays. */
     private static Verdict withoutDependencies(Verdict verdict) {
         return switch (verdict) {
-            case Verdict.Measured all -> new Verdict.Measured(all.reason(), all.decisive(), all.findings());
+            case Verdict.Measured all -> all.withoutDependencies();
             case Verdict.Exempt(Exemption rule, Verdict.Measured all) ->
-                new Verdict.Exempt(rule, new Verdict.Measured(all.reason(), all.decisive(), all.findings()));
+                new Verdict.Exempt(rule, all.withoutDependencies());
             default -> verdict;
         };
     }

@@ -6,7 +6,7 @@ import dev.freno.core.reading.Reading.Failure;
 import dev.freno.server.PrivateNode;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.http.check.Advice;
-import dev.freno.server.stores.StoreReport;
+import dev.freno.server.stores.report.StoreReport;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;

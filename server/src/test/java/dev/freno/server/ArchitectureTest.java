@@ -80,7 +80,7 @@ class ArchitectureTest {
 
     @Test
     void server_isFoundByTheImporter() {
-        assertThat(SERVER.contain("dev.freno.server.stores.Checker")).isTrue();
+        assertThat(SERVER.contain("dev.freno.server.stores.check.Checker")).isTrue();
     }
 
     @Test
@@ -189,15 +189,44 @@ class ArchitectureTest {
     @Test
     void kindsOfStores_areKnownOnlyToTheWiring() {
         String stores = ROOT + ".stores";
-        slices().matching(stores + ".(*)..").should().notDependOnEachOther().check(SERVER);
-        DescribedPredicate<JavaClass> isOfAKind =
-                resideInAPackage(stores + "..").and(not(resideInAPackage(stores)));
+        importsNothingOf(stores + ".mysql", stores + ".postgresql");
+        importsNothingOf(stores + ".postgresql", stores + ".mysql");
+        DescribedPredicate<JavaClass> isOfAKind = resideInAnyPackage(stores + ".mysql", stores + ".postgresql");
         noClasses()
                 .that(not(isOfAKind))
                 .and()
                 .resideOutsideOfPackage(ROOT)
                 .should()
                 .dependOnClassesThat(isOfAKind)
+                .check(SERVER);
+    }
+
+    @Test
+    void partsOfStores_doNotImportTheirOwner() {
+        String stores = ROOT + ".stores";
+        importsNothingOf(stores + ".*", stores);
+        importsNothingOf(stores + ".lag", stores + ".probe", stores + ".check", stores + ".report");
+    }
+
+    /** The roles of servers follow from values alone, so no thread, clock, connection or configuration is needed. */
+    @Test
+    void topology_dependsOnlyOnValues() {
+        String topology = ROOT + ".stores.topology";
+        noClasses()
+                .that()
+                .resideInAPackage(topology)
+                .should()
+                .dependOnClassesThat(not(resideInAnyPackage(
+                        topology,
+                        "dev.freno.core..",
+                        "java.lang",
+                        "java.lang.annotation",
+                        "java.lang.invoke",
+                        "java.lang.runtime",
+                        "java.util",
+                        "java.util.function",
+                        "java.util.stream",
+                        "org.jspecify..")))
                 .check(SERVER);
     }
 

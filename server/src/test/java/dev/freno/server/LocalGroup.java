@@ -5,7 +5,7 @@ import dev.freno.lab.FreePorts;
 import dev.freno.server.LocalNode.Prepared;
 import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
-import dev.freno.server.stores.Dormancy;
+import dev.freno.server.stores.check.Dormancy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -12,7 +12,7 @@ import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.ConfigLoader.Overrides;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.stores.Dormancy;
+import dev.freno.server.stores.check.Dormancy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,9 +1,9 @@
 package dev.freno.bench.simulation;
 
 import dev.freno.core.position.Position;
-import dev.freno.server.stores.ServerSession.LatestWrite;
-import dev.freno.server.stores.ServerState;
-import dev.freno.server.stores.ServerState.Source;
+import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.topology.ServerState.Source;
 import java.util.List;
 
 /** What differs between databases: how they number transactions, who can follow whom, and what they say of that. */

@@ -2,11 +2,11 @@ package dev.freno.bench.simulation;
 
 import dev.freno.core.position.Position;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.ServerSession.LatestWrite;
-import dev.freno.server.stores.ServerState;
-import dev.freno.server.stores.ServerState.Source;
-import dev.freno.server.stores.ServerState.Term;
 import dev.freno.server.stores.postgresql.WalPosition;
+import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.ServerState.Term;
 import java.util.List;
 
 /** PostgreSQL with streaming replication: all write one log, and each new primary begins a timeline. */

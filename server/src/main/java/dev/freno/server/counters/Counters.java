@@ -4,8 +4,8 @@ import dev.freno.core.time.Moment;
 import dev.freno.core.time.Moments;
 import dev.freno.server.group.Group;
 import dev.freno.server.net.Worker;
-import dev.freno.server.stores.Checker;
-import dev.freno.server.stores.Stores;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.Stores;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 

@@ -1,6 +1,6 @@
 package dev.freno.server.counters;
 
-import dev.freno.server.stores.HostCheckObserver;
+import dev.freno.server.stores.probe.HostCheckObserver;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package dev.freno.server.counters;
 
 import dev.freno.core.reading.FailureKind;
-import dev.freno.server.stores.ProbeObserver;
+import dev.freno.server.stores.probe.ProbeObserver;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts questions to servers, since the node's start. Thread-safe. */

@@ -8,9 +8,9 @@ import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.Event.Sender;
 import dev.freno.server.http.routes.RouteTable;
-import dev.freno.server.stores.LiveStore;
-import dev.freno.server.stores.StoreListener;
-import dev.freno.server.stores.StoreNote;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.report.StoreListener;
+import dev.freno.server.stores.report.StoreNote;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

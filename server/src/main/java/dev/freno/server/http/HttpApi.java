@@ -12,7 +12,7 @@ import dev.freno.server.http.routes.RouteTable;
 import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.http.wire.UnsentBytes;
 import dev.freno.server.net.ByteBudget;
-import dev.freno.server.stores.WaitingChecks;
+import dev.freno.server.stores.check.WaitingChecks;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -10,6 +10,8 @@ import dev.freno.core.store.MetricSpec.Ask;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.Moments;
 import dev.freno.server.config.StoreConfig;
+import dev.freno.server.stores.probe.ProbeIntervals;
+import dev.freno.server.stores.probe.ServerSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -19,7 +21,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What people want to know of a store beside the readings of its hosts. Guarded by the store's lock. */
-record ReportDetails(StoreConfig config, Servers servers, Pace pace, Moments moments) {
+record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, Moments moments) {
     private static final double NANOS = 1e9;
 
     /** A server that is asked again sooner needs no word of that. */

@@ -10,6 +10,10 @@ import dev.freno.server.events.Event;
 import dev.freno.server.sources.HostSource;
 import dev.freno.server.sources.Inventory;
 import dev.freno.server.sources.StoreInventory;
+import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.Stores;
+import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -126,7 +130,7 @@ public final class RunningStores implements AutoCloseable {
         for (Map<StoreKey, Running> stores : List.of(serving, coming)) {
             for (Running running : stores.values()) {
                 try {
-                    running.store().sourceIs(running.hosts().state().isFailing());
+                    running.store().setDiscoveryDown(running.hosts().state().isFailing());
                     running.store().tick(now);
                 } catch (RuntimeException | Error e) {
                     LOG.error("a step of {} failed", running.store().key(), e);

@@ -2,9 +2,11 @@ package dev.freno.server.stores;
 
 import dev.freno.core.position.Position;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.Server.Premise;
-import dev.freno.server.stores.Server.Word;
-import dev.freno.server.stores.ServerState.Source;
+import dev.freno.server.stores.Server.LagBaseline;
+import dev.freno.server.stores.Server.TopologyInputs;
+import dev.freno.server.stores.topology.Roles;
+import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.topology.ServerState.Source;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param words what each server had said
  * @param states the same of those that count
- * @param overtaken who has taken over from whom: see {@link Succession}
+ * @param overtaken who has taken over from whom: see {@link FailoverDetector}
  * @param terms the latest term in each cluster. It outlives the server that had it until all others have been heard:
  *     one of them may be that server, under a new address
  */
 record Topology(
         Roles roles,
-        Map<InstanceKey, Word> words,
+        Map<InstanceKey, TopologyInputs> words,
         Map<InstanceKey, ServerState> states,
         Map<InstanceKey, Set<InstanceKey>> overtaken,
         Map<String, Long> terms) {
@@ -39,7 +41,7 @@ record Topology(
     /**
      * The topology by what is known now.
      *
-     * @param overtaken as {@link Succession} finds it
+     * @param overtaken as {@link FailoverDetector} finds it
      * @param configured the primary of all; null where the servers tell
      */
     static Topology of(
@@ -101,7 +103,7 @@ record Topology(
                     .map(state -> Objects.requireNonNull(state.applied()))
                     .toList();
             List<Source> sources = asked.stream()
-                    .filter(server -> server.hasNumber() && isAlone(Objects.requireNonNull(server.state())))
+                    .filter(server -> server.hasUniqueServerId() && isAlone(Objects.requireNonNull(server.state())))
                     .filter(server -> passedOn.stream()
                             .anyMatch(position -> position.hasAnyOf(
                                     Objects.requireNonNull(server.state()).id())))
@@ -154,8 +156,9 @@ record Topology(
     }
 
     /** Whether this was found by what a server says now, and by who has taken over from whom. */
-    boolean isFoundBy(Server server, Succession succession) {
-        return server.word().equals(words.getOrDefault(server.key, Word.NONE)) && succession.isStill(overtaken, server);
+    boolean isFoundBy(Server server, FailoverDetector succession) {
+        return server.word().equals(words.getOrDefault(server.key, TopologyInputs.NONE))
+                && succession.isStill(overtaken, server);
     }
 
     /** Whether a server is asked as a primary how far it has come, and whether it takes writes. */
@@ -170,11 +173,11 @@ record Topology(
     }
 
     /** Behind whom a server is. */
-    Premise premise(InstanceKey server) {
+    LagBaseline premise(InstanceKey server) {
         Set<String> writers = roles.primariesOf().getOrDefault(server, Set.of()).stream()
                 .map(primary -> writer(primary, states.get(primary)))
                 .collect(Collectors.toUnmodifiableSet());
-        return new Premise(roles.isPurePrimary(server), writers, roles.readOnly() != null);
+        return new LagBaseline(roles.isPurePrimary(server), writers, roles.readOnly() != null);
     }
 
     private static String writer(InstanceKey address, @Nullable ServerState state) {

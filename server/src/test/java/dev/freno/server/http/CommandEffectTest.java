@@ -6,7 +6,7 @@ import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
-import dev.freno.server.stores.LiveStore;
+import dev.freno.server.stores.check.LiveStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.freno.core.reading.FailureKind;
 import dev.freno.core.reading.Reading;
 import dev.freno.lab.Eventually;
 import dev.freno.server.http.RawHttp.Response;
-import dev.freno.server.stores.Dormancy;
+import dev.freno.server.stores.check.Dormancy;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.time.Moment;
 import dev.freno.server.Mutations;
-import dev.freno.server.stores.LiveStore;
+import dev.freno.server.stores.check.LiveStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -10,7 +10,7 @@ import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.lab.Eventually;
 import dev.freno.server.http.RawHttp.Response;
-import dev.freno.server.stores.LiveStore;
+import dev.freno.server.stores.check.LiveStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,11 +17,14 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.Ask;
 import dev.freno.server.net.Retry;
 import dev.freno.server.sources.StoreInventory.InventoryState;
-import dev.freno.server.stores.ServerSession.Follower;
-import dev.freno.server.stores.ServerState.Source;
-import dev.freno.server.stores.ServerState.Term;
 import dev.freno.server.stores.mysql.MariaDbPosition;
 import dev.freno.server.stores.postgresql.WalPosition;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.ServerSession.Follower;
+import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.ServerState.Term;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -425,7 +428,7 @@ class FailoverTest extends ThreeServers {
         ScriptedServer foreign = new ScriptedServer(2).follows(new ScriptedServer(7));
         foreign.id = "foreign";
         store.lists(one, two).has(primary).has(new ScriptedServer(7)).pass(MOMENT);
-        store.store.sourceIs(true);
+        store.store.setDiscoveryDown(true);
         one.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
         store.servers.put(one.address, foreign);
         store.pass(Duration.ofSeconds(20));
@@ -433,7 +436,7 @@ class FailoverTest extends ThreeServers {
         assertThat(((Aggregate.Failed) lag()).failure().detail()).contains("another database");
         assertThat(foreign.count("connect")).isLessThan(10);
 
-        store.store.sourceIs(false);
+        store.store.setDiscoveryDown(false);
         store.pass(MOMENT);
         assertThat(store.allows()).as("it belongs to the store").isTrue();
     }
@@ -446,7 +449,7 @@ class FailoverTest extends ThreeServers {
             ScriptedServer foreign = new ScriptedServer(2).follows(new ScriptedServer(7));
             foreign.id = "foreign";
             store.lists(one, two).has(primary).has(new ScriptedServer(7)).pass(MOMENT);
-            store.store.sourceIs(true);
+            store.store.setDiscoveryDown(true);
             one.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
             store.servers.put(one.address, foreign);
             store.pass(known);
@@ -457,7 +460,7 @@ class FailoverTest extends ThreeServers {
             before.close();
             store.lists(foreign, two).has(primary).has(new ScriptedServer(7)).pass(Duration.ofSeconds(20));
             assertThat(((Aggregate.Failed) lag()).failure().detail()).contains("another database");
-            store.store.sourceIs(false);
+            store.store.setDiscoveryDown(false);
             store.pass(MOMENT);
             assertThat(store.allows()).isTrue();
             one.breaks = null;
@@ -470,7 +473,7 @@ class FailoverTest extends ThreeServers {
         ScriptedServer rebuilt = new ScriptedServer(2).follows(primary);
         rebuilt.id = "rebuilt";
         store.lists(one, two).has(primary).pass(MOMENT);
-        store.store.sourceIs(true);
+        store.store.setDiscoveryDown(true);
         one.breaks = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
         store.servers.put(one.address, rebuilt);
         store.pass(Duration.ofSeconds(5));
@@ -571,7 +574,7 @@ class FailoverTest extends ThreeServers {
         store.lists(two);
         serviceLeadsTo(primary);
         store.pass(Duration.ofSeconds(3));
-        store.store.sourceIs(true);
+        store.store.setDiscoveryDown(true);
         one.follows();
         serviceLeadsTo(one);
         store.pass(Duration.ofSeconds(5));

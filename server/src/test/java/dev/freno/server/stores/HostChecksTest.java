@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.config.StoreConfig;
-import dev.freno.server.stores.HostChecks.HostCheckResult;
+import dev.freno.server.stores.probe.HostChecks;
+import dev.freno.server.stores.probe.HostChecks.HostCheckResult;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +25,12 @@ class HostChecksTest {
     private static final long INTERVAL = HostChecks.INTERVAL.toMillis();
 
     private final List<String> events = new ArrayList<>();
-    private final List<Question> questions = new ArrayList<>();
+    private final List<ProbeRequest> questions = new ArrayList<>();
     private final RecordingObserver observer = new RecordingObserver();
     private int changes;
     private final HostChecks checks = checks(new StoreConfig.HttpCheck(80, "up"));
 
-    private record Question(String host, Promise<Integer> answer) {}
+    private record ProbeRequest(String host, Promise<Integer> answer) {}
 
     private HostChecks checks(StoreConfig.@org.jspecify.annotations.Nullable HttpCheck settings) {
         return new HostChecks(
@@ -37,7 +38,7 @@ class HostChecksTest {
                 new HostChecks.Parts(
                         (host, port, target, deadline) -> {
                             assertThat(port + target).isEqualTo("80/up");
-                            Question question = new Question(host, Promise.promise());
+                            ProbeRequest question = new ProbeRequest(host, Promise.promise());
                             questions.add(question);
                             return question.answer().future();
                         },
@@ -75,7 +76,7 @@ class HostChecksTest {
     void result_beforeTheFirstAnswer_isAwaited() {
         checks.hostsChanged(List.of(ONE));
         checks.tick(0);
-        assertThat(questions).extracting(Question::host).containsExactly("db1");
+        assertThat(questions).extracting(ProbeRequest::host).containsExactly("db1");
         assertThat(checks.result(ONE)).isEqualTo(HostCheckResult.AWAITED);
         assertThat(checks.result(TWO)).isEqualTo(HostCheckResult.AWAITED);
         answer(404);
@@ -171,7 +172,7 @@ class HostChecksTest {
                 questions.get(answered++).answer().fail("no complete answer within 1000 ms");
             }
         }
-        assertThat(questions.stream().map(Question::host).distinct()).hasSize(count);
+        assertThat(questions.stream().map(ProbeRequest::host).distinct()).hasSize(count);
     }
 
     /** A host that was being asked when it left and joined again was asked twice as often from then on. */
@@ -231,7 +232,7 @@ class HostChecksTest {
             List.copyOf(questions).forEach(question -> question.answer().tryFail("timeout"));
         }
         Map<String, Long> asked =
-                questions.stream().collect(Collectors.groupingBy(Question::host, Collectors.counting()));
+                questions.stream().collect(Collectors.groupingBy(ProbeRequest::host, Collectors.counting()));
         assertThat(asked).hasSize(count);
     }
 
@@ -239,7 +240,7 @@ class HostChecksTest {
     void hostsChanged_whenAHostIsIgnored_itIsNotAsked() {
         checks.hostsChanged(List.of(ONE, IGNORED));
         checks.tick(0);
-        assertThat(questions).extracting(Question::host).containsExactly("db1");
+        assertThat(questions).extracting(ProbeRequest::host).containsExactly("db1");
     }
 
     @Test

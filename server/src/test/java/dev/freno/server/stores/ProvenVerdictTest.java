@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.net.Retry;
+import dev.freno.server.stores.probe.ServerException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package dev.freno.server.stores;
 
+import dev.freno.server.stores.probe.HostCheckObserver;
 import java.util.ArrayList;
 import java.util.List;
 

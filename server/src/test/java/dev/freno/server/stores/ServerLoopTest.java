@@ -14,6 +14,8 @@ import dev.freno.server.events.Event;
 import dev.freno.server.net.BoundedSocket;
 import dev.freno.server.net.Retry;
 import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.ServerSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.FailureKind;
 import dev.freno.server.net.Retry;
-import dev.freno.server.stores.ServerState.Source;
 import dev.freno.server.stores.mysql.GtidSet;
 import dev.freno.server.stores.mysql.MariaDbPosition;
+import dev.freno.server.stores.topology.ServerState.Source;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

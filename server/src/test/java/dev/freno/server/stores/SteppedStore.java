@@ -20,6 +20,14 @@ import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreConfig.ProbeSettings;
 import dev.freno.server.events.Event;
 import dev.freno.server.net.HttpFetcher;
+import dev.freno.server.stores.check.Dormancy;
+import dev.freno.server.stores.check.FreshReadings;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.probe.ProbeObserver;
+import dev.freno.server.stores.probe.ServerLoop;
+import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.stores.probe.ServerThreads;
+import dev.freno.server.stores.report.StoreListener;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -79,14 +87,14 @@ final class SteppedStore implements AutoCloseable {
         }
 
         @Override
-        void start(String name, Runnable task) {
+        public void start(String name, Runnable task) {
             if (task instanceof ServerLoop loop) {
                 loops.add(new Stepped(loop));
             }
         }
 
         @Override
-        CompletableFuture<List<InetAddress>> addresses(String name) {
+        protected CompletableFuture<List<InetAddress>> addresses(String name) {
             return CompletableFuture.completedFuture(found == null ? List.of() : List.of(found));
         }
     }

@@ -7,7 +7,7 @@ import dev.freno.server.http.wire.Answer;
 import dev.freno.server.http.wire.Parameters;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.stores.LiveStore;
+import dev.freno.server.stores.check.LiveStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -13,7 +13,7 @@ import dev.freno.server.http.wire.Parameters;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.http.wire.TargetText;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.stores.LiveStore;
+import dev.freno.server.stores.check.LiveStore;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

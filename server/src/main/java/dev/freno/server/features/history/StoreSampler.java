@@ -5,7 +5,7 @@ import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.server.features.history.StoreSeries.HostMetric;
-import dev.freno.server.stores.StoreListener;
+import dev.freno.server.stores.report.StoreListener;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.freno.server.features.live;
 
 import dev.freno.core.time.Moment;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.stores.Refusal;
+import dev.freno.server.stores.check.Refusal;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import dev.freno.server.counters.CheckAnswer;
 import dev.freno.server.counters.CheckCounters;
 import dev.freno.server.counters.CheckCounters.CheckTaker;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.stores.Waiting;
+import dev.freno.server.stores.check.Waiting;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import dev.freno.server.config.Section;
 import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureType;
 import dev.freno.server.features.Node;
-import dev.freno.server.stores.Dormancy;
+import dev.freno.server.stores.check.Dormancy;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -7,9 +7,9 @@ import dev.freno.core.reading.Aggregate.Collected;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
-import dev.freno.server.stores.Checker;
-import dev.freno.server.stores.LiveStore;
-import dev.freno.server.stores.Stores;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.LiveStore;
+import dev.freno.server.stores.check.Stores;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.freno.server.features.sharedomain;
 
 import dev.freno.core.store.StoreKey;
-import dev.freno.server.stores.Stores;
+import dev.freno.server.stores.check.Stores;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

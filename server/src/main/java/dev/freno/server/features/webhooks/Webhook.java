@@ -9,7 +9,7 @@ import dev.freno.server.events.Event.Topic;
 import dev.freno.server.events.EventText;
 import dev.freno.server.features.webhooks.Webhooks.Leader;
 import dev.freno.server.net.Worker;
-import dev.freno.server.stores.StoreReport;
+import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
 import dev.freno.server.features.Feature;
 import dev.freno.server.net.HttpFetcher;
-import dev.freno.server.stores.StoreReport;
+import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.freno.server.features.writers;
 
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.stores.StoreNote;
-import dev.freno.server.stores.Writers;
-import dev.freno.server.stores.Writers.Unit;
-import dev.freno.server.stores.Writers.Writer;
+import dev.freno.server.stores.report.StoreNote;
+import dev.freno.server.stores.report.Writers;
+import dev.freno.server.stores.report.Writers.Unit;
+import dev.freno.server.stores.report.Writers.Writer;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

@@ -2,11 +2,11 @@ package dev.freno.server.features.writers;
 
 import dev.freno.core.rules.AppName;
 import dev.freno.core.time.Moment;
-import dev.freno.server.stores.ServerSession.WrittenByAccount;
-import dev.freno.server.stores.Writers;
-import dev.freno.server.stores.Writers.Asks;
-import dev.freno.server.stores.Writers.Unit;
-import dev.freno.server.stores.Writers.Writer;
+import dev.freno.server.stores.probe.ServerSession.WrittenByAccount;
+import dev.freno.server.stores.report.Writers;
+import dev.freno.server.stores.report.Writers.Asks;
+import dev.freno.server.stores.report.Writers.Unit;
+import dev.freno.server.stores.report.Writers.Writer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;

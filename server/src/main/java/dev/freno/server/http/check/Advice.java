@@ -5,7 +5,7 @@ import dev.freno.core.check.Reason;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.reading.Cause;
 import dev.freno.core.reading.FailureKind;
-import dev.freno.server.stores.StoreReport;
+import dev.freno.server.stores.report.StoreReport;
 import org.jspecify.annotations.Nullable;
 
 /**

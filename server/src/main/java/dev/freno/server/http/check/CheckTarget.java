@@ -4,7 +4,7 @@ import dev.freno.core.check.CheckRequest;
 import dev.freno.server.http.wire.Parameters;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.http.wire.TargetText;
-import dev.freno.server.stores.WaitingChecks;
+import dev.freno.server.stores.check.WaitingChecks;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -11,7 +11,7 @@ import dev.freno.server.http.wire.Clients;
 import dev.freno.server.http.wire.Clients.Client;
 import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.http.wire.Rejected;
-import dev.freno.server.stores.Checker;
+import dev.freno.server.stores.check.Checker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;

@@ -2,8 +2,8 @@ package dev.freno.server.http.check;
 
 import dev.freno.core.check.CheckRequest;
 import dev.freno.server.http.wire.Rejected;
-import dev.freno.server.stores.Checker;
-import dev.freno.server.stores.WaitingChecks;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.WaitingChecks;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -5,7 +5,7 @@ import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.AnswerReader;
+import dev.freno.server.stores.probe.AnswerReader;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

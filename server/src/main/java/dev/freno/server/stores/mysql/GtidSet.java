@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record GtidSet(
         Map<String, long[]> ranges,
         boolean isByFile,
-        @Nullable LogPosition log) implements Position {
+        @Nullable BinlogCoordinates log) implements Position {
     private static final int MAX_SHOWN = 120;
     static final GtidSet NONE = new GtidSet(Map.of(), false);
 
@@ -80,12 +80,12 @@ public record GtidSet(
         return ranges.isEmpty();
     }
 
-    GtidSet at(@Nullable LogPosition place) {
+    GtidSet at(@Nullable BinlogCoordinates place) {
         return new GtidSet(ranges, isByFile, place);
     }
 
     /** What is in one of two sets or in both. */
-    GtidSet with(GtidSet other) {
+    GtidSet union(GtidSet other) {
         Map<String, long[]> all = new HashMap<>(ranges);
         other.ranges.forEach((counted, more) -> all.merge(counted, more, (mine, theirs) -> {
             List<long[]> both = new ArrayList<>();
@@ -99,10 +99,10 @@ public record GtidSet(
         return new GtidSet(Map.copyOf(all), isByFile, log);
     }
 
-    GtidSet without(GtidSet other) {
+    GtidSet subtract(GtidSet other) {
         Map<String, long[]> rest = new HashMap<>();
         ranges.forEach((counted, mine) -> {
-            long[] its = without(mine, other.ranges.getOrDefault(counted, new long[0]));
+            long[] its = subtract(mine, other.ranges.getOrDefault(counted, new long[0]));
             if (its.length > 0) {
                 rest.put(counted, its);
             }
@@ -110,7 +110,7 @@ public record GtidSet(
         return new GtidSet(Map.copyOf(rest), isByFile);
     }
 
-    private static long[] without(long[] mine, long[] theirs) {
+    private static long[] subtract(long[] mine, long[] theirs) {
         LongStream.Builder rest = LongStream.builder();
         int at = 0;
         for (int i = 0; i < mine.length; i += 2) {
@@ -133,8 +133,8 @@ public record GtidSet(
     }
 
     /** What is in both sets. */
-    GtidSet common(GtidSet other) {
-        return without(without(other));
+    GtidSet intersect(GtidSet other) {
+        return subtract(subtract(other));
     }
 
     /** What is missing of each server between the first transaction and the last. */
@@ -170,7 +170,7 @@ public record GtidSet(
             return set.ranges.entrySet().stream()
                     .allMatch(counted -> covers(ranges.get(counted.getKey()), counted.getValue()));
         }
-        LogPosition its = logOf(other);
+        BinlogCoordinates its = logOf(other);
         return log != null && its != null && log.covers(its);
     }
 
@@ -216,13 +216,13 @@ public record GtidSet(
 
     @Override
     public boolean isComparableWith(Position primary) {
-        LogPosition its = logOf(primary);
+        BinlogCoordinates its = logOf(primary);
         return (primary instanceof GtidSet set && hasNumbersOf(set))
                 || (isByFile && log != null && its != null && log.isComparableWith(its));
     }
 
-    private static @Nullable LogPosition logOf(Position position) {
-        return position instanceof GtidSet set ? set.log : position instanceof LogPosition place ? place : null;
+    private static @Nullable BinlogCoordinates logOf(Position position) {
+        return position instanceof GtidSet set ? set.log : position instanceof BinlogCoordinates place ? place : null;
     }
 
     /** Whether what this set lacks of the other one is to come. */
@@ -234,7 +234,7 @@ public record GtidSet(
 
     @Override
     public @Nullable String gap(Position other) {
-        GtidSet missing = other instanceof GtidSet set ? set.common(gaps()) : NONE;
+        GtidSet missing = other instanceof GtidSet set ? set.intersect(gaps()) : NONE;
         return missing.isEmpty() ? null : "it lacks " + missing.shown() + " and has later transactions";
     }
 

@@ -38,7 +38,7 @@ public sealed interface MetricQuery {
         PERFORMANCE_SCHEMA_LAG("performance-schema-lag"),
         /** How many threads execute a statement, that of the probe included. */
         THREADS_RUNNING("threads-running"),
-        /** How many sessions of the primary work at a time: see {@link dev.freno.server.stores.BusySessions}. */
+        /** How many sessions of the primary work at a time: see {@link dev.freno.server.stores.probe.BusySessions}. */
         BUSY("busy"),
         /** How many transactions' undo logs InnoDB has not purged yet. */
         HISTORY_LIST_LENGTH("history-list-length");

@@ -7,9 +7,10 @@ import dev.freno.core.time.Moments;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.Retry;
-import dev.freno.server.stores.ServerException;
-import dev.freno.server.stores.ServerState;
-import dev.freno.server.stores.SqlSession;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.SqlSession;
+import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.ServerState;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -47,8 +48,8 @@ final class MySqlServer extends SqlSession {
      */
     record Shared(
             Map<MetricQuery.Heartbeat, HeartbeatWatch> heartbeats,
-            LastingGaps gaps,
-            UnsentDomains unsent,
+            PermanentGtidGaps gaps,
+            FilteredGtidDomains unsent,
             AtomicLong patienceNanos) {}
 
     /**

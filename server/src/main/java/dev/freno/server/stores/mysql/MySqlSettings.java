@@ -9,10 +9,10 @@ import dev.freno.server.config.Tls;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.MySqlLogin;
-import dev.freno.server.stores.BusySessions;
-import dev.freno.server.stores.ServerException;
-import dev.freno.server.stores.ServerSession;
-import dev.freno.server.stores.ServerSettings;
+import dev.freno.server.stores.probe.BusySessions;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.ServerSession;
+import dev.freno.server.stores.probe.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -91,8 +91,8 @@ public record MySqlSettings(
                 login,
                 queries,
                 new ConcurrentHashMap<>(),
-                new LastingGaps(),
-                new UnsentDomains(),
+                new PermanentGtidGaps(),
+                new FilteredGtidDomains(),
                 new ConcurrentHashMap<>(),
                 primary != null,
                 moments);
@@ -107,8 +107,8 @@ public record MySqlSettings(
             MySqlLogin login,
             List<MetricQuery> queries,
             Map<MetricQuery.Heartbeat, Map<InstanceKey, HeartbeatWatch>> heartbeats,
-            LastingGaps gaps,
-            UnsentDomains unsent,
+            PermanentGtidGaps gaps,
+            FilteredGtidDomains unsent,
             Map<InstanceKey, AtomicLong> patienceNanos,
             boolean isPrimaryConfigured,
             Moments moments)

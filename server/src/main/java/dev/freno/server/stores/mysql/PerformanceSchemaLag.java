@@ -6,7 +6,7 @@ import dev.freno.core.reading.Reading.Failure;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.AnswerReader;
+import dev.freno.server.stores.probe.AnswerReader;
 import java.sql.SQLException;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;

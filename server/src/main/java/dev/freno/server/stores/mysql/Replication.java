@@ -7,9 +7,9 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moments;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.stores.ServerSession.LatestWrite;
-import dev.freno.server.stores.ServerState;
-import dev.freno.server.stores.SqlSession.Question;
+import dev.freno.server.stores.probe.SqlSession.Question;
+import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.ServerState;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -32,8 +32,8 @@ final class Replication {
     private final InstanceKey address;
     private final MySqlConnection connection;
     private final ServerDialect dialect;
-    private final LastingGaps gaps;
-    private final UnsentDomains unsent;
+    private final PermanentGtidGaps gaps;
+    private final FilteredGtidDomains unsent;
     private final boolean isPrimaryConfigured;
     private final Moments moments;
     private final PositionCache positions = new PositionCache();
@@ -58,8 +58,8 @@ final class Replication {
             InstanceKey address,
             MySqlConnection connection,
             ServerDialect dialect,
-            LastingGaps gaps,
-            UnsentDomains unsent,
+            PermanentGtidGaps gaps,
+            FilteredGtidDomains unsent,
             boolean isPrimaryConfigured,
             Moments moments) {
         this.address = address;
@@ -209,8 +209,8 @@ final class Replication {
 
     private ServerState mySqlReplica(String id, ReplicationStatus status) throws SQLException {
         boolean isByFile = status.text("Auto_Position").equals("0");
-        List<LastingGaps.Channel> channels = status.progress();
-        LogPosition place = channels.size() == 1 ? channels.getFirst().applied() : null;
+        List<PermanentGtidGaps.Channel> channels = status.progress();
+        BinlogCoordinates place = channels.size() == 1 ? channels.getFirst().applied() : null;
         GtidSet executed =
                 ((GtidSet) positions.parse(status.text("Executed_Gtid_Set"), isByFile, GtidSet::ofMySql)).at(place);
         reportLogEnd(id, false);
@@ -225,9 +225,9 @@ final class Replication {
         // Here the whole state is read each time: it has the place in the log, and as soon as an operator has the
         // replica
         // get what it lacks, that is missing.
-        GtidSet unfilled = lacking.common(executed.gaps());
+        GtidSet unfilled = lacking.intersect(executed.gaps());
         Note note = unfilled.isEmpty() ? null : Note.of("it lacks " + unfilled.shown() + " for good");
-        return new ServerState(id, status.sources(), executed.with(lacking), false, Note.all(status.note(), note));
+        return new ServerState(id, status.sources(), executed.union(lacking), false, Note.all(status.note(), note));
     }
 
     /** Gives the replicas of a MySQL server the end of its log, if one of them needs it. */
@@ -238,14 +238,14 @@ final class Replication {
         }
         // In this order: what is executed is in the log.
         GtidSet executed = GtidSet.ofMySql(connection.query(EXECUTED).firstText(0), false);
-        LogPosition log = logEnd();
+        BinlogCoordinates log = logEnd();
         if (log != null) {
-            gaps.logEnds(id, new LastingGaps.LogEnd(executed, log), followsNobody, now);
+            gaps.logEnds(id, new PermanentGtidGaps.LogEnd(executed, log), followsNobody, now);
         }
     }
 
     /** Null if the server has no log, or does not show it. Then a replica is behind by all that it lacks. */
-    private @Nullable LogPosition logEnd() throws SQLException {
+    private @Nullable BinlogCoordinates logEnd() throws SQLException {
         try {
             return dialect.logEnd();
         } catch (SQLException refused) {

@@ -11,8 +11,8 @@ import dev.freno.server.config.GroupSettings;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.ServerVersion;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.AnswerReader;
-import dev.freno.server.stores.ServerState.Source;
+import dev.freno.server.stores.probe.AnswerReader;
+import dev.freno.server.stores.topology.ServerState.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -139,29 +139,29 @@ record ReplicationStatus(Table table, @Nullable String host) {
     }
 
     /** How MySQL's channels have come along. */
-    List<LastingGaps.Channel> progress() {
+    List<PermanentGtidGaps.Channel> progress() {
         return channels()
                 .map(channel -> {
                     String source = channel.text("Source_UUID", "Master_UUID");
                     String file = channel.text("Relay_Source_Log_File", "Relay_Master_Log_File");
                     String offset = channel.text("Exec_Source_Log_Pos", "Exec_Master_Log_Pos");
                     boolean isByFile = channel.text("Auto_Position").equals("0") && !file.isEmpty();
-                    return new LastingGaps.Channel(
+                    return new PermanentGtidGaps.Channel(
                             channel.name(),
                             source,
-                            isByFile ? new LogPosition(source, file, Long.parseLong(offset)) : null);
+                            isByFile ? new BinlogCoordinates(source, file, Long.parseLong(offset)) : null);
                 })
                 .toList();
     }
 
     /** What MariaDB's channels leave out. */
-    List<UnsentDomains.Channel> filtered() {
+    List<FilteredGtidDomains.Channel> filtered() {
         List<Source> sources = sources();
         List<Domains> filtered = channels().map(Channel::filtered).toList();
         return sources.size() < filtered.size()
                 ? List.of()
                 : IntStream.range(0, filtered.size())
-                        .mapToObj(i -> new UnsentDomains.Channel(sources.get(i), filtered.get(i)))
+                        .mapToObj(i -> new FilteredGtidDomains.Channel(sources.get(i), filtered.get(i)))
                         .toList();
     }
 

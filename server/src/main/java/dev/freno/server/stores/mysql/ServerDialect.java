@@ -5,7 +5,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.SqlSession.Question;
+import dev.freno.server.stores.probe.SqlSession.Question;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -143,7 +143,7 @@ final class ServerDialect {
     }
 
     /** The end of the binary log of a MySQL server; null if it has no log. */
-    @Nullable LogPosition logEnd() throws SQLException {
+    @Nullable BinlogCoordinates logEnd() throws SQLException {
         Table log;
         try {
             log = connection.query(logForms.getFirst());
@@ -154,7 +154,9 @@ final class ServerDialect {
             logForms = logForms.reversed();
             log = connection.query(logForms.getFirst());
         }
-        return log.rowCount() == 0 ? null : new LogPosition(id, log.firstText(0), Long.parseLong(log.firstText(1)));
+        return log.rowCount() == 0
+                ? null
+                : new BinlogCoordinates(id, log.firstText(0), Long.parseLong(log.firstText(1)));
     }
 
     /** Whether the value of a variable means that it is off. */

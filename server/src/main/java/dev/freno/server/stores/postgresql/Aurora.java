@@ -1,9 +1,9 @@
 package dev.freno.server.stores.postgresql;
 
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.ServerSession.LatestWrite;
-import dev.freno.server.stores.ServerState;
-import dev.freno.server.stores.ServerState.Term;
+import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.topology.ServerState.Term;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;

@@ -10,7 +10,7 @@ import dev.freno.core.time.Moments;
 import dev.freno.server.events.EventText;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.ServerSession.Follower;
+import dev.freno.server.stores.probe.ServerSession.Follower;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;

@@ -12,7 +12,7 @@ import dev.freno.server.net.HostNames;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.Retry;
 import dev.freno.server.net.SqlConnection;
-import dev.freno.server.stores.ServerException;
+import dev.freno.server.stores.probe.ServerException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@ import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec.Ask;
 import dev.freno.server.config.StoreKind.KindMetric;
 import dev.freno.server.config.StoreKind.KindMetric.Counts;
-import dev.freno.server.stores.BusySessions;
+import dev.freno.server.stores.probe.BusySessions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -7,12 +7,13 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moments;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.AnswerReader;
-import dev.freno.server.stores.BusySessions;
-import dev.freno.server.stores.ServerException;
-import dev.freno.server.stores.ServerState;
-import dev.freno.server.stores.SqlSession;
 import dev.freno.server.stores.postgresql.PostgresQuery.Named;
+import dev.freno.server.stores.probe.AnswerReader;
+import dev.freno.server.stores.probe.BusySessions;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.SqlSession;
+import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.ServerState;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ final class PostgresServer extends SqlSession {
     private final SqlConnection connection;
     private final List<PostgresQuery> queries;
     private final Function<String, Followers> followersOf;
-    private final LogPlace place;
+    private final WalStatusReader place;
     private final WritingRoles roles = new WritingRoles();
     private final BusySessions busy = new BusySessions();
 
@@ -61,7 +62,7 @@ final class PostgresServer extends SqlSession {
         this.connection = connection;
         this.queries = queries;
         this.followersOf = followersOf;
-        this.place = new LogPlace(connection, moments);
+        this.place = new WalStatusReader(connection, moments);
     }
 
     @Override

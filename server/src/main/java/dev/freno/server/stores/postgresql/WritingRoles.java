@@ -2,10 +2,10 @@ package dev.freno.server.stores.postgresql;
 
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.ServerSession.Accounts;
-import dev.freno.server.stores.ServerSession.NotCounted;
-import dev.freno.server.stores.ServerSession.WrittenByAccount;
-import dev.freno.server.stores.Writers.Unit;
+import dev.freno.server.stores.probe.ServerSession.Accounts;
+import dev.freno.server.stores.probe.ServerSession.NotCounted;
+import dev.freno.server.stores.probe.ServerSession.WrittenByAccount;
+import dev.freno.server.stores.report.Writers.Unit;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;

@@ -18,7 +18,7 @@ import dev.freno.server.http.StreamClient;
 import dev.freno.server.http.StreamClient.Message;
 import dev.freno.server.http.TestNode;
 import dev.freno.server.http.TestStores;
-import dev.freno.server.stores.Refusal;
+import dev.freno.server.stores.check.Refusal;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.time.Moment;
 import dev.freno.server.net.JsonWriter;
-import dev.freno.server.stores.Refusal;
+import dev.freno.server.stores.check.Refusal;
 import org.junit.jupiter.api.Test;
 
 class LoadHistoryTest {

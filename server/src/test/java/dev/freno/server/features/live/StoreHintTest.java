@@ -12,7 +12,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
 import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreInventory.InventoryState;
-import dev.freno.server.stores.LiveStore;
+import dev.freno.server.stores.check.LiveStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.freno.server.features.memcached;
 
 import dev.freno.lab.Eventually;
 import dev.freno.lab.Memcached;
-import dev.freno.server.stores.Stores;
+import dev.freno.server.stores.check.Stores;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

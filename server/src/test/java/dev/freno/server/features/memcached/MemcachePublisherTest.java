@@ -8,7 +8,7 @@ import dev.freno.lab.Eventually;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.counters.Numbers;
 import dev.freno.server.features.memcached.MemcacheSocket.Write;
-import dev.freno.server.stores.Stores;
+import dev.freno.server.stores.check.Stores;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.counters.Numbers;
 import dev.freno.server.features.memcached.MemcacheSocket.Write;
-import dev.freno.server.stores.Stores;
+import dev.freno.server.stores.check.Stores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

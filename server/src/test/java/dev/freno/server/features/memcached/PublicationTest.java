@@ -4,8 +4,8 @@ import static dev.freno.server.features.memcached.TestStore.FRESHNESS_MILLIS;
 import static dev.freno.server.features.memcached.TestStore.MILLI;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.stores.Checker;
-import dev.freno.server.stores.Stores;
+import dev.freno.server.stores.check.Checker;
+import dev.freno.server.stores.check.Stores;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.freno.core.time.Moment;
 import dev.freno.server.features.writers.WriterTally.Askers;
-import dev.freno.server.stores.ServerSession.WrittenByAccount;
-import dev.freno.server.stores.Writers;
-import dev.freno.server.stores.Writers.Asks;
-import dev.freno.server.stores.Writers.Unit;
-import dev.freno.server.stores.Writers.Writer;
+import dev.freno.server.stores.probe.ServerSession.WrittenByAccount;
+import dev.freno.server.stores.report.Writers;
+import dev.freno.server.stores.report.Writers.Asks;
+import dev.freno.server.stores.report.Writers.Unit;
+import dev.freno.server.stores.report.Writers.Writer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.freno.server.http.nodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.stores.Dormancy;
+import dev.freno.server.stores.check.Dormancy;
 import org.junit.jupiter.api.Test;
 
 class ForwarderTest {

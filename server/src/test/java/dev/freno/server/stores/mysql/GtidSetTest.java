@@ -60,7 +60,7 @@ class GtidSetTest {
         assertThat(GtidSet.ofMySql(A + ":60-100", false).isComparableWith(primary))
                 .as("with auto-position it will get them")
                 .isTrue();
-        assertThat(primary.isComparableWith(new LogPosition("A", "binlog.000001", 4)))
+        assertThat(primary.isComparableWith(new BinlogCoordinates("A", "binlog.000001", 4)))
                 .isFalse();
     }
 
@@ -82,11 +82,11 @@ class GtidSetTest {
                 "A:1-3:backup:1-2 | A:2 | A:1:3,A:backup:1-2 | A:2"
             })
     void without_andCommon_divideASet(String all, String other, String without, String common) {
-        assertThat(mySql(all).without(mySql(other)).shown())
+        assertThat(mySql(all).subtract(mySql(other)).shown())
                 .isEqualTo(mySql(without).shown());
-        assertThat(mySql(all).common(mySql(other)).shown())
+        assertThat(mySql(all).intersect(mySql(other)).shown())
                 .isEqualTo(mySql(common).shown());
-        assertThat(mySql(without).with(mySql(common))).isEqualTo(mySql(all));
+        assertThat(mySql(without).union(mySql(common))).isEqualTo(mySql(all));
     }
 
     @Test
@@ -95,7 +95,7 @@ class GtidSetTest {
         assertThat(mySql("A:1-7:9-20").gap(mySql("A:1-15")))
                 .isEqualTo("it lacks " + A + ":8 and has later transactions");
         assertThat(mySql("A:1-7").gap(mySql("A:1-15"))).isNull();
-        assertThat(mySql("A:1-7:9:11:13").with(mySql("A:8,B:1")).shown()).isEqualTo(A + ":1-9:11:13," + B + ":1");
+        assertThat(mySql("A:1-7:9:11:13").union(mySql("A:8,B:1")).shown()).isEqualTo(A + ":1-9:11:13," + B + ":1");
     }
 
     @Test

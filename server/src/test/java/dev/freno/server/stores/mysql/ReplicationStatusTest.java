@@ -10,7 +10,7 @@ import dev.freno.core.reading.Reading.Failure;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.ServerState.Source;
+import dev.freno.server.stores.topology.ServerState.Source;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -10,7 +10,7 @@ import dev.freno.core.time.Moments;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.Tls;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.ServerSession.Follower;
+import dev.freno.server.stores.probe.ServerSession.Follower;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.Tls;
 import dev.freno.server.net.Retry;
-import dev.freno.server.stores.ServerException;
+import dev.freno.server.stores.probe.ServerException;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

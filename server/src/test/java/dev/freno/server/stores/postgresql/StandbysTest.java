@@ -7,7 +7,7 @@ import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.ServerSession.Follower;
+import dev.freno.server.stores.probe.ServerSession.Follower;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

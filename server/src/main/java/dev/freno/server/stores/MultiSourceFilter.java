@@ -1,0 +1,56 @@
+package dev.freno.server.stores;
+
+import dev.freno.core.position.Position;
+import dev.freno.core.store.InstanceKey;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Other databases from which a replica collects, too. While one of them is off, no job can write there, and nobody
+ * needs to wait for it. Guarded by the store's lock.
+ */
+record MultiSourceFilter(Servers servers) {
+    /**
+     * Behind which primaries a replica can be: without those that are off, if the store has a primary that all of its
+     * replicas have, and the others share no history with it.
+     */
+    Set<InstanceKey> mayLack(Set<InstanceKey> primaries) {
+        if (primaries.size() < 2 || primaries.stream().allMatch(servers::isConnected)) {
+            return primaries;
+        }
+        Map<InstanceKey, Set<InstanceKey>> primariesOf = servers.roles().primariesOf();
+        Set<InstanceKey> common = primaries.stream()
+                .filter(primary -> servers.listed().stream()
+                        .allMatch(replica ->
+                                primariesOf.getOrDefault(replica, primaries).contains(primary)))
+                .collect(Collectors.toUnmodifiableSet());
+        return primaries.stream()
+                .filter(primary -> common.isEmpty()
+                        || common.contains(primary)
+                        || !isOff(primary)
+                        || common.stream().anyMatch(other -> mayShareHistory(primary, other)))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Whether neither freno nor any replica has a connection to it. */
+    private boolean isOff(InstanceKey primary) {
+        return !servers.isConnected(primary)
+                && servers.asked().values().stream()
+                        .map(Server::state)
+                        .filter(state -> state != null)
+                        .flatMap(state -> state.sources().stream())
+                        .noneMatch(source ->
+                                source.isReceiving() && source.address().equals(primary));
+    }
+
+    private boolean mayShareHistory(InstanceKey one, InstanceKey other) {
+        Position its = servers.positions().newest(one);
+        Position theirs = servers.positions().newest(other);
+        Map<InstanceKey, String> ids = servers.roles().primaries();
+        return its == null
+                || theirs == null
+                || its.hasAnyOf(ids.getOrDefault(other, ""))
+                || theirs.hasAnyOf(ids.getOrDefault(one, ""));
+    }
+}

@@ -1,0 +1,12 @@
+/**
+ * The state that checks read, and the checks that wait for it to change. A store publishes an immutable state in its
+ * {@link dev.freno.server.stores.check.LiveStore} after each reading, and
+ * {@link dev.freno.server.stores.check.Checker} decides by that state without taking a lock.
+ *
+ * <p>For example, {@code /check/archive/mysql/main1} finds the store in {@link dev.freno.server.stores.check.Stores},
+ * and compares the highest lag of its replicas with the threshold.
+ */
+@NullMarked
+package dev.freno.server.stores.check;
+
+import org.jspecify.annotations.NullMarked;

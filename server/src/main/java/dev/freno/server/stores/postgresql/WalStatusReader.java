@@ -1,0 +1,221 @@
+package dev.freno.server.stores.postgresql;
+
+import dev.freno.core.reading.Cause;
+import dev.freno.core.reading.Note;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.Moments;
+import dev.freno.server.net.SqlConnection;
+import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.ServerState;
+import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.ServerState.Term;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a server is in the log of its cluster, and whom it follows. It is asked all the time, so that each role has a
+ * question of its own: that to a primary takes a third of the time. For one connection, which survives a promotion.
+ */
+final class WalStatusReader {
+    private static final String ID = "select (select system_identifier from pg_control_system()),"
+            + " extract(epoch from pg_postmaster_start_time())";
+
+    /** No row of a standby. It is asked so often that its length counts where a server logs all statements. */
+    private static final String PRIMARY =
+            "select pg_current_wal_flush_lsn() - '0/0', pg_current_wal_insert_lsn() - '0/0',"
+                    + " pg_current_snapshot() where not pg_is_in_recovery()";
+
+    /**
+     * What a primary is asked now and then: its timeline, which stays while it leads, a setting, and how many standbys
+     * it has. Those that have a database read changes, and without the right to see others, there are none.
+     */
+    private static final String LEADER = """
+            select ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int,
+              extract(epoch from current_setting('wal_writer_delay')::interval) * 1000000000,
+              (select count(*) from pg_stat_replication
+                where replay_lsn is not null and pid in (select pid from pg_stat_activity where datid is null))
+            where not pg_is_in_recovery()
+            """;
+
+    private static final Duration LEADER_PAUSE = Duration.ofSeconds(10);
+
+    private static final String STANDBY = """
+            select pg_last_wal_replay_lsn() - '0/0'::pg_lsn, greatest(received_tli, (select timeline_id from pg_control_checkpoint()),
+                (select min_recovery_end_timeline from pg_control_recovery())),
+              sender_host, sender_port, pid is not null, pg_is_wal_replay_paused(),
+              pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn(),
+              case when pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn()
+                  and (pg_last_wal_receive_lsn() - '0/0'::pg_lsn) % current_setting('wal_block_size')::int = 0
+                then pg_last_wal_receive_lsn() - '0/0'::pg_lsn end
+            from (select 1) one left join pg_stat_wal_receiver on true where pg_is_in_recovery()
+            """;
+
+    private static final String WAITS_FOR_MORE =
+            "select wait_event = 'RecoveryWalStream' from pg_stat_activity where backend_type = 'startup'";
+
+    private final SqlConnection connection;
+    private final Moments moments;
+    private final JobWrites writes;
+    private final CommitsOnDisk commits = new CommitsOnDisk();
+    private final Replay replay;
+    private String cluster = "";
+    private String id = "";
+    /** What {@link #LEADER} was last answered; null for a standby. */
+    private @Nullable Object @Nullable [] leader;
+
+    private long leaderNanos;
+
+    private boolean isStandby;
+    private boolean isAurora;
+    /** Whether it is known to be none of Aurora. */
+    private boolean isUsual;
+
+    WalStatusReader(SqlConnection connection, Moments moments) {
+        this.connection = connection;
+        this.moments = moments;
+        this.writes = new JobWrites(connection, moments);
+        this.replay = new Replay(connection, moments);
+    }
+
+    /** By which the server is known; empty until it was asked. */
+    String id() {
+        return id;
+    }
+
+    /** Which others have the same origin; empty until it was asked, and on Aurora. */
+    String cluster() {
+        return cluster;
+    }
+
+    /** Whether the server is one of Aurora, which has no such place; false until it was asked. */
+    boolean isAurora() {
+        return isAurora;
+    }
+
+    ServerState state() throws SQLException {
+        if (isAurora) {
+            return Aurora.state(connection, writes);
+        }
+        try {
+            ServerState state = usual();
+            isUsual = true;
+            return state;
+        } catch (SQLException refusal) {
+            if (isUsual || !Aurora.mayBe(refusal)) {
+                throw refusal;
+            }
+            return aurora(refusal);
+        }
+    }
+
+    private ServerState aurora(SQLException refusal) throws SQLException {
+        try {
+            ServerState state = Aurora.state(connection, writes);
+            isAurora = true;
+            return state;
+        } catch (SQLException other) {
+            isUsual = true;
+            throw refusal;
+        }
+    }
+
+    private ServerState usual() throws SQLException {
+        if (id.isEmpty()) {
+            @Nullable Object[] named = connection.query(ID).rows().getFirst();
+            cluster = String.valueOf(named[0]);
+            id = cluster + " since " + named[1];
+        }
+        ServerState state = asked();
+        if (state == null) {
+            // It has another role than when it was last asked.
+            isStandby = !isStandby;
+            state = asked();
+        }
+        if (state == null) {
+            throw new SQLException("it is being promoted");
+        }
+        return state;
+    }
+
+    private @Nullable ServerState asked() throws SQLException {
+        return isStandby ? standby() : primary();
+    }
+
+    private @Nullable ServerState primary() throws SQLException {
+        @Nullable Object[] known = leader;
+        if (known == null || moments.now().nanos() - leaderNanos > LEADER_PAUSE.toNanos()) {
+            known = row(LEADER);
+            leader = known;
+            leaderNanos = moments.now().nanos();
+        }
+        long askedNanos = moments.now().nanos();
+        @Nullable Object[] told = known == null ? null : row(PRIMARY);
+        if (known == null || told == null) {
+            leader = null;
+            return null;
+        }
+        WalPosition position = new WalPosition(cluster, number(known[0]), number(told[0]));
+        long completeNanos = commits.completeUntilNanos(
+                String.valueOf(told[2]),
+                position.lsn(),
+                number(told[1]),
+                (long) Double.parseDouble(String.valueOf(known[1])),
+                askedNanos);
+        JobWrites.State jobs = writes.state();
+        LatestWrite written = new LatestWrite(position, jobs.isReadOnly(), askedNanos - completeNanos);
+        Term term = new Term(true, position.timeline(), cluster);
+        return new ServerState(id, List.of(), position, false, jobs.why(), null, term, written, null)
+                .feeding((int) number(known[2]));
+    }
+
+    private @Nullable Object @Nullable [] row(String sql) throws SQLException {
+        List<@Nullable Object[]> rows = connection.query(sql).rows();
+        return rows.isEmpty() ? null : rows.getFirst();
+    }
+
+    private @Nullable ServerState standby() throws SQLException {
+        @Nullable Object[] told = row(STANDBY);
+        if (told == null) {
+            return null;
+        }
+        long timeline = number(told[1]);
+        boolean isConnected = "t".equals(told[4]);
+        Note note = "t".equals(told[5])
+                ? new Note("its replay is paused", Cause.REPLAY_PAUSED)
+                : isConnected && !"t".equals(told[6]) ? null : replay.holdUp(isConnected);
+        WalPosition position = told[0] == null
+                ? null
+                : new WalPosition(
+                        cluster, timeline, told[7] != null && waitsForMore() ? number(told[7]) : number(told[0]));
+        return new ServerState(
+                id, sources(told), position, false, note, null, new Term(false, timeline, cluster), null, null);
+    }
+
+    /**
+     * While nobody commits, a primary writes its log down in whole pages, the last of which ends within a record, and
+     * nobody can replay that. So a standby that waits for the rest of it has all there is. It is asked only then: a
+     * replay that hangs may look as if it still waited.
+     */
+    private boolean waitsForMore() throws SQLException {
+        List<@Nullable Object[]> startup = connection.query(WAITS_FOR_MORE).rows();
+        return !startup.isEmpty() && "t".equals(startup.getFirst()[0]);
+    }
+
+    private static List<Source> sources(@Nullable Object[] standby) {
+        if (standby[2] == null || standby[3] == null) {
+            return List.of();
+        }
+        try {
+            return List.of(new Source(
+                    new InstanceKey(String.valueOf(standby[2]), Math.toIntExact(number(standby[3]))), "", true));
+        } catch (IllegalArgumentException socketFile) {
+            return List.of();
+        }
+    }
+
+    private static long number(@Nullable Object cell) {
+        return Long.parseLong(String.valueOf(cell));
+    }
+}

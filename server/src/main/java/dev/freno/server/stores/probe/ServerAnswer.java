@@ -1,0 +1,36 @@
+package dev.freno.server.stores.probe;
+
+import dev.freno.core.reading.Reading;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.probe.ServerSession.Follower;
+import dev.freno.server.stores.topology.LatestWrite;
+import dev.freno.server.stores.topology.ServerState;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What a server has answered to a {@link ProbeRequest}. */
+public sealed interface ServerAnswer {
+    record Replication(ServerState state) implements ServerAnswer {}
+
+    record PrimaryPosition(LatestWrite written) implements ServerAnswer {}
+
+    /**
+     * The answer to a question for a metric.
+     *
+     * @param reading null if the answer alone gives no reading, such as the first of the two that a rate needs
+     */
+    record Metric(@Nullable Reading reading) implements ServerAnswer {}
+
+    record MetricOfFollowers(Map<InstanceKey, Follower> followers) implements ServerAnswer {}
+
+    /** Asks a server, and blocks until it has answered. */
+    static ServerAnswer to(ProbeRequest question, ServerSession session, long askedNanos) throws ServerException {
+        return switch (question.subject()) {
+            case REPLICATION -> new Replication(session.look());
+            case PRIMARY_POSITION -> new PrimaryPosition(session.written());
+            case METRIC -> new Metric(session.ask(question.metric(), askedNanos));
+            case METRIC_OF_FOLLOWERS -> new MetricOfFollowers(session.followers(question.metric(), askedNanos));
+            case CONNECT_AGAIN -> throw new IllegalArgumentException("nothing to ask: " + question);
+        };
+    }
+}

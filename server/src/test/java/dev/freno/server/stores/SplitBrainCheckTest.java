@@ -1,0 +1,337 @@
+package dev.freno.server.stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.Aggregate;
+import dev.freno.core.reading.FailureKind;
+import dev.freno.server.net.Retry;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.topology.ServerState.View;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Clusters in which all replicate to each other, whole and in parts; some do not say where their nodes are, and have a
+ * name instead of that.
+ */
+class SplitBrainCheckTest {
+    private static final Duration MOMENT = Duration.ofMillis(300);
+
+    private static final ServerException SILENCE =
+            ServerException.unreachable(new SocketTimeoutException("Connect timed out"));
+
+    private final SteppedStore.Setup setup = new SteppedStore.Setup();
+    private final ScriptedServer primary = new ScriptedServer(1);
+    private final ScriptedServer one = new ScriptedServer(2).follows(primary);
+    private final ScriptedServer two = new ScriptedServer(3).follows(primary);
+    private SteppedStore store = setup.store();
+    /** Of nodes that do not say where the others are. */
+    private String cluster = "";
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    private void restart() {
+        store.close();
+        store = setup.store();
+    }
+
+    private void begin(String name, int ignoredHosts) {
+        cluster = name;
+        setup.ignoredHosts = ignoredHosts;
+        restart();
+    }
+
+    private Aggregate lag() {
+        return store.live.state().aggregates().getFirst();
+    }
+
+    private FailureKind failure() {
+        return ((Aggregate.Failed) lag()).failure().kind();
+    }
+
+    /**
+     * A node that was started apart from its cluster was up to date forever, and had nothing of what the others wrote.
+     */
+    @Test
+    void lag_ofANodeAloneInItsCluster_isNoneOnlyWhileNoOtherMayTakeWrites() {
+        primary.follows().view = new View(1);
+        store.lists(primary).pass(MOMENT);
+        assertThat(store.allows()).isTrue();
+
+        one.follows(two);
+        two.follows(one);
+        store.lists(primary, one, two).pass(MOMENT);
+        assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+
+        ServerException silence = ServerException.unreachable(new SocketTimeoutException("Connect timed out"));
+        for (ScriptedServer other : List.of(one, two)) {
+            other.breaks = silence;
+            other.refuses = silence;
+        }
+        store.pass(Duration.ofSeconds(70));
+        assertThat(newest(primary)).as("others are silent").contains("db:2 may write");
+        one.refuses = ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON);
+        two.refuses = one.refuses;
+        store.pass(Duration.ofSeconds(2));
+        assertThat(newest(primary)).as("others are stopped").startsWith("Value[value=0.0");
+
+        one.refuses = null;
+        one.breaks = null;
+        one.follows().view = View.OUTSIDE;
+        store.pass(Duration.ofSeconds(2));
+        assertThat(newest(primary)).as("one is locked out").startsWith("Value[value=0.0");
+        one.view = new View(1);
+        store.pass(Duration.ofSeconds(2));
+        assertThat(newest(primary)).as("each has a cluster of its own").contains("db:2 may write");
+    }
+
+    /** All of them replicate to each other. */
+    private void together(ScriptedServer... nodes) {
+        List.of(nodes).forEach(node -> sees(node, nodes));
+    }
+
+    /** What a node says of who is there. */
+    private void sees(ScriptedServer node, ScriptedServer... nodes) {
+        boolean tells = cluster.isEmpty() && nodes.length > 1;
+        node.follows(tells ? nodes : new ScriptedServer[0]).view =
+                new View(nodes.length, 0, cluster, node.address.toString());
+    }
+
+    /** From now on nobody gets an answer from these. */
+    private static void die(ServerException why, ScriptedServer... servers) {
+        for (ScriptedServer server : servers) {
+            server.breaks = why;
+            server.refuses = why;
+        }
+    }
+
+    /**
+     * Each part of a cluster that was split by mistake was taken for all of it, and had nothing of what the other one
+     * wrote.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "aaaa-bbbb"})
+    void lag_ofAClusterInTwoParts_isAFailureOfBoth(String name) {
+        cluster = name;
+        ScriptedServer three = new ScriptedServer(4);
+        together(primary, one, two, three);
+        store.lists(primary, one, two, three).pass(MOMENT);
+        assertThat(store.allows()).isTrue();
+        together(primary, one);
+        together(two, three);
+        store.pass(Duration.ofSeconds(1));
+        boolean isNamed = cluster.isEmpty();
+        assertThat(List.of(newest(primary), newest(one)))
+                .allMatch(reading -> reading.contains(isNamed ? "db:3 may write" : "fallen into parts"));
+        assertThat(List.of(newest(two), newest(three)))
+                .allMatch(reading -> reading.contains(isNamed ? "db:1 may write" : "fallen into parts"));
+        together(primary, one, two, three);
+        store.pass(Duration.ofSeconds(1));
+        assertThat(store.allows()).isTrue();
+    }
+
+    /** As after a wrong {@code group_replication_force_members}. */
+    @Test
+    void lag_ofAGroupInTwoParts_isAFailureOfBoth() {
+        ScriptedServer other = new ScriptedServer(4);
+        ScriptedServer ofOther = new ScriptedServer(5).follows(other);
+        List.of(primary, one, other, ofOther).forEach(member -> member.view = new View(2));
+        store.lists(primary, one, other, ofOther).pass(MOMENT);
+        assertThat(newest(one)).contains("db:4 may write");
+        assertThat(newest(ofOther)).contains("db:1 may write");
+        other.follows(primary).view = null;
+        store.pass(Duration.ofSeconds(2));
+        assertThat(store.allows()).as("one group follows the other").isTrue();
+    }
+
+    /** It went on to count as a replica of the other one, which was not asked any more whether it is alone. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "aaaa-bbbb"})
+    void lag_ofTwoNodesOfWhichOneIsSilent_isAFailureAlsoOfTheOther(String name) {
+        begin(name, 1);
+        ScriptedServer replica = new ScriptedServer(4).follows(primary);
+        together(primary, one);
+        store.lists(primary, one, replica).pass(MOMENT);
+        assertThat(store.allows()).isTrue();
+        die(SILENCE, one);
+        together(primary);
+        store.pass(Duration.ofSeconds(3));
+        assertThat(newest(replica)).contains("db:2 may write");
+        assertThat(store.allows()).isFalse();
+    }
+
+    /** They counted as a cluster of their own, by what they had said at last. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "aaaa-bbbb"})
+    void lag_ofTheLastOfThree_whenTheOthersStopAtOnce_isNone(String name) {
+        begin(name, 2);
+        together(primary, one, two);
+        store.lists(primary, one, two).pass(MOMENT);
+        die(ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON), one, two);
+        together(primary);
+        store.pass(Duration.ofSeconds(3));
+        assertThat(newest(primary)).startsWith("Value[value=0.0");
+        assertThat(store.allows()).isTrue();
+    }
+
+    /**
+     * Nodes tell at different instants who is there. When one joined, all that was known of the others was forgotten.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "aaaa-bbbb"})
+    void lag_whileANodeJoinsAndLeaves_isKnownAllTheTime(String name) {
+        begin(name, 1);
+        together(primary, one);
+        two.follows().view = View.OUTSIDE;
+        store.lists(primary, one, two).pass(MOMENT);
+        for (ScriptedServer first : List.of(primary, one, two)) {
+            ScriptedServer[] all = {primary, one, two};
+            together(all);
+            if (first == two) {
+                sees(primary, primary, one);
+            }
+            allowsFor(MOMENT);
+            together(all);
+            allowsFor(MOMENT);
+            together(primary, one);
+            sees(first, all);
+            two.follows().view = View.OUTSIDE;
+            allowsFor(MOMENT);
+            together(primary, one);
+            allowsFor(MOMENT);
+        }
+    }
+
+    /** They belong to no part of it, and cost no more than themselves. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "aaaa-bbbb"})
+    void lag_ofAClusterWhoseReplicasAreBrokenOrSilent_isKnown(String name) {
+        begin(name, 2);
+        ScriptedServer replica = new ScriptedServer(4).follows(primary);
+        together(primary, one);
+        store.lists(primary, one, two.follows(one), replica).pass(MOMENT);
+        two.follows();
+        die(SILENCE, replica);
+        allowsFor(Duration.ofSeconds(3));
+    }
+
+    /**
+     * Others count one that is given all data anew, which takes hours, and in which nobody can write meanwhile: they
+     * waited for it.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "aaaa-bbbb"})
+    void lag_whileANodeOfTheClusterIsStopped_isThatBehindTheOthers(String name) {
+        begin(name, 1);
+        together(primary, one, two);
+        store.lists(primary, one, two).pass(MOMENT);
+        die(ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON), two);
+        allowsFor(Duration.ofSeconds(3));
+        die(SILENCE, two);
+        store.pass(Duration.ofSeconds(3));
+        assertThat(store.allows()).as("it may write").isFalse();
+        die(ScriptedServer.failure(FailureKind.CONNECT, Retry.SOON), two);
+        restart();
+        store.lists(primary, one, two).pass(Duration.ofSeconds(3));
+        assertThat(store.allows()).as("it may be there for others than freno").isFalse();
+    }
+
+    /** It was taken for another name of the nodes that answered, which have the same number, and was not missed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "aaaa-bbbb"})
+    void lag_ofAClusterWithOneNumber_ofWhichANodeIsSilent_isAFailure(String name) {
+        cluster = name;
+        one.id = primary.id;
+        two.id = primary.id;
+        together(primary, one, two);
+        store.lists(primary, one, two).pass(MOMENT);
+        assertThat(store.allows()).isTrue();
+        die(SILENCE, two);
+        together(primary, one);
+        store.pass(Duration.ofSeconds(10));
+        assertThat(store.allows()).isFalse();
+    }
+
+    /** A host that nobody asks, and another replica that was down, were taken for a second part of the cluster. */
+    @Test
+    void lag_ofAReplicaOfANodeThatIsAlone_isThatBehindIt() {
+        setup.ignored = List.of("db:9");
+        setup.ignoredHosts = 1;
+        restart();
+        primary.view = new View(1);
+        store.lists(primary, one, two, new ScriptedServer(9)).pass(MOMENT);
+        die(SILENCE, two);
+        allowsFor(Duration.ofSeconds(3));
+    }
+
+    /** They were counted by address, and were too many or too few forever. */
+    @Test
+    void lag_whereNodesDoNotSayWhereTheOthersAre_countsEachOnce() {
+        setup.ignored = List.of("db:3");
+        restart();
+        cluster = "aaaa-bbbb";
+        ScriptedServer replica = new ScriptedServer(4);
+        ScriptedServer otherName = new ScriptedServer(5);
+        together(primary, one, two);
+        otherName.view = primary.view;
+        store.has(otherName)
+                .lists(primary, one, two, replica.follows(otherName))
+                .pass(MOMENT);
+        assertThat(store.allows()).as("%s", lag()).isTrue();
+    }
+
+    /** Nobody can ask the others. */
+    @Test
+    void lag_whereNodesDoNotSayWhereTheOthersAre_andNotAllAreListed_isAFailure() {
+        cluster = "aaaa-bbbb";
+        together(primary, one, two);
+        store.lists(primary, one).pass(MOMENT);
+        assertThat(newest(one)).contains("list them, or set wsrep_node_incoming_address");
+    }
+
+    private void allowsFor(Duration time) {
+        for (int i = 0; i < time.toMillis(); i++) {
+            store.tick();
+            assertThat(store.allows()).as("%s", lag()).isTrue();
+        }
+    }
+
+    private String newest(ScriptedServer server) {
+        return store.live.hosts(0).stream()
+                .filter(host -> host.host().equals(server.address))
+                .map(host -> String.valueOf(host.reading()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Nobody asks those, so that nobody knows whether they take writes. */
+    @Test
+    void lag_ofANodeAloneInItsCluster_whereAnotherIsIgnored_isAFailure() {
+        setup.ignored = List.of("db:2");
+        restart();
+        primary.view = new View(1);
+        store.lists(primary, one).pass(MOMENT);
+        assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+    }
+
+    /** It was taken for a second primary, and was behind nobody. */
+    @Test
+    void lag_ofANodeApartFromItsCluster_thatHasAReplica_isAFailure() {
+        ScriptedServer replica = new ScriptedServer(4).follows(primary);
+        primary.view = new View(1);
+        store.lists(primary, replica).pass(MOMENT);
+        assertThat(store.allows()).isTrue();
+        one.follows(two);
+        two.follows(one);
+        store.lists(primary, replica, one, two).pass(Duration.ofSeconds(2));
+        assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
+    }
+}

@@ -1,0 +1,46 @@
+package dev.freno.server.stores.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BinlogCoordinatesTest {
+    @ParameterizedTest
+    @CsvSource({
+        "binlog.000002, 4, binlog.000001, 999, true",
+        "binlog.000001, 999, binlog.000002, 4, false",
+        "binlog.000001, 999, binlog.000001, 999, true",
+        "binlog.000001, 998, binlog.000001, 999, false",
+        "binlog.1000000, 4, binlog.999999, 99, true",
+        "binlog.999999, 99, binlog.1000000, 4, false"
+    })
+    void covers_isByFileAndThenByOffset(
+            String file, long offset, String otherFile, long otherOffset, boolean expected) {
+        assertThat(new BinlogCoordinates("a", file, offset).covers(new BinlogCoordinates("a", otherFile, otherOffset)))
+                .isEqualTo(expected);
+    }
+
+    /** The longer name counted as the later log, so that a replica which was detached by it had everything. */
+    @Test
+    void covers_ofALogWithAnotherName_isFalse() {
+        BinlogCoordinates primary = new BinlogCoordinates("a", "binlog.000003", 75_228);
+        for (String name : List.of("//binlog.000003:75228", "mysql-binlog.000001", "binlog", "binlog.x")) {
+            BinlogCoordinates other = new BinlogCoordinates("a", name, 75_228);
+            assertThat(other.covers(primary)).as(name).isFalse();
+            assertThat(other.isComparableWith(primary)).as(name).isFalse();
+            assertThat(primary.isComparableWith(other)).as(name).isFalse();
+        }
+    }
+
+    @Test
+    void covers_ofTheLogOfAnotherServer_isFalse() {
+        BinlogCoordinates replica = new BinlogCoordinates("a", "binlog.000009", 4);
+        BinlogCoordinates primary = new BinlogCoordinates("b", "binlog.000001", 4);
+        assertThat(replica.covers(primary)).isFalse();
+        assertThat(replica.isComparableWith(primary)).isFalse();
+        assertThat(replica.isComparableWith(MariaDbPosition.of("0-1-1", false))).isFalse();
+    }
+}

@@ -1,0 +1,122 @@
+package dev.freno.server.stores.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.server.stores.mysql.PermanentGtidGaps.Channel;
+import dev.freno.server.stores.mysql.PermanentGtidGaps.LogEnd;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A primary A, and replicas of it. */
+class PermanentGtidGapsTest {
+    private static final long SECOND = 1_000_000_000L;
+
+    private final PermanentGtidGaps gaps = new PermanentGtidGaps();
+    private long now;
+
+    private static GtidSet set(String text) {
+        return GtidSet.ofMySql(text, false);
+    }
+
+    private static Channel byFile(String source, int offset) {
+        return new Channel("", source, new BinlogCoordinates(source, "binlog.000002", offset));
+    }
+
+    private static Channel byGtid(String name, String source) {
+        return new Channel(name, source, null);
+    }
+
+    private void logEnds(String server, String executed, int offset, boolean followsNobody) {
+        gaps.logEnds(
+                server,
+                new LogEnd(set(executed), new BinlogCoordinates(server, "binlog.000002", offset)),
+                followsNobody,
+                now);
+    }
+
+    private String lacking(String replica, String executed, Channel... channels) {
+        now += SECOND;
+        return gaps.of(replica, set(executed), List.of(channels), now).shown();
+    }
+
+    @BeforeEach
+    void begin() {
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 900)))
+                .as("nothing is known")
+                .isEmpty();
+        assertThat(gaps.needsLogOf("A", now)).isTrue();
+        logEnds("A", "A:1-9", 900, true);
+    }
+
+    /**
+     * Parallel appliers leave such gaps for a moment, and until everything before them is applied, they may still be
+     * filled.
+     */
+    @Test
+    void of_byFile_isWhatIsMissingWhereTheLogHadEnded() {
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 800))).isEmpty();
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEqualTo("A:8");
+        logEnds("A", "A:1-20", 2000, true);
+        assertThat(lacking("B", "A:1-7:9-10:12", byFile("A", 1000)))
+                .as("11 is being applied")
+                .isEqualTo("A:8");
+        assertThat(lacking("B", "A:1-7:9-10:12-20", byFile("A", 2000))).isEqualTo("A:8:11");
+        assertThat(lacking("B", "A:1-20", byFile("A", 2000))).isEmpty();
+    }
+
+    @Test
+    void of_whenTheReplicaIsSentBackInTheLog_isNothing() {
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEqualTo("A:8");
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 4))).isEmpty();
+    }
+
+    @Test
+    void of_byGtid_isOnlyWhatTheSourceLacksForGood() {
+        assertThat(lacking("C", "A:1-7:9", byGtid("", "A"))).isEmpty();
+        assertThat(lacking("C", "A:1-7:9", byGtid("", "B"))).isEmpty();
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEqualTo("A:8");
+        assertThat(lacking("C", "A:1-5:7:9", byGtid("", "B"))).as("6 comes").isEqualTo("A:8");
+        now += 20 * SECOND;
+        assertThat(lacking("C", "A:1-5:7:9", byGtid("", "B"))).as("B is silent").isEmpty();
+    }
+
+    @Test
+    void of_severalSources_isWhatNoneOfThemCanSend() {
+        Channel first = byFile("A", 900);
+        Channel second = byGtid("second", "Z");
+        assertThat(lacking("B", "A:1-7:9", first, second)).as("Z may send it").isEmpty();
+        logEnds("Z", "Z:1-5", 100, false);
+        assertThat(lacking("B", "A:1-7:9", first, second)).as("Z may get it").isEmpty();
+        logEnds("Z", "A:8,Z:1-5", 100, true);
+        assertThat(lacking("B", "A:1-7:9", first, second)).as("Z has it").isEmpty();
+        logEnds("Z", "Z:1-5", 100, true);
+        assertThat(lacking("B", "A:1-7:9", first, second)).isEqualTo("A:8");
+    }
+
+    /**
+     * A replica that was filled from a dump without GTIDs could not be compared with its primary: a yes while it was
+     * half a minute behind on a slow link.
+     */
+    @Test
+    void of_byFile_isAlsoWhatCameByADump() {
+        logEnds("A", "A:1-20,Z:1-5", 2000, true);
+        assertThat(lacking("D", "A:15-18", byFile("A", 1800))).isEmpty();
+        assertThat(lacking("D", "A:15-20", byFile("A", 2000))).isEqualTo("A:1-14,Z:1-5");
+    }
+
+    /** The primary has gaps, too, where somebody had it skip numbers: nobody lacks those. */
+    @Test
+    void of_whatNoSourceHas_isNothing() {
+        logEnds("A", "A:1-7:9", 900, true);
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEmpty();
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEmpty();
+    }
+
+    @Test
+    void of_whenTheSourcesLogWasReset_goesByTheNewOne() {
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 700))).isEmpty();
+        logEnds("A", "A:1-9", 50, true);
+        assertThat(lacking("B", "A:1-7:9", byFile("A", 60))).isEqualTo("A:8");
+    }
+}

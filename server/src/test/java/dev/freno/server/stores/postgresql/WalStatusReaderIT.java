@@ -1,0 +1,218 @@
+package dev.freno.server.stores.postgresql;
+
+import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.core.reading.FailureKind;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.Moment;
+import dev.freno.lab.LabConfig;
+import dev.freno.lab.PostgresCluster;
+import dev.freno.server.config.Secret;
+import dev.freno.server.config.Tls;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.topology.LatestWrite;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a real primary says of whether it takes the writes of a job, and of what standbys can have. */
+class WalStatusReaderIT {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String SETTING = "default_transaction_read_only";
+
+    private static PostgresCluster lab;
+
+    @BeforeAll
+    static void start() {
+        lab = PostgresCluster.start(LabConfig.of(0)
+                .withVersion(Integer.getInteger("postgresql", 0))
+                .with("autovacuum", "off")
+                .with("wal_writer_delay", "10s"));
+        lab.primary().execute("create database shop", "create role job", "create table t (n bigint)");
+    }
+
+    @AfterAll
+    static void stop() {
+        lab.close();
+    }
+
+    /** Sessions that begin after one of these settings cannot change it, unless they say that they write. */
+    private static void change(String... statements) {
+        try (Connection connection = lab.primary().connect()) {
+            connection.createStatement().execute("set " + SETTING + " = off");
+            for (String statement : statements) {
+                connection.createStatement().execute(statement);
+            }
+        } catch (SQLException failed) {
+            throw new AssertionError(failed);
+        }
+    }
+
+    @AfterEach
+    void reset() {
+        change(
+                "alter system reset " + SETTING,
+                "alter role all reset " + SETTING,
+                "alter role freno reset " + SETTING,
+                "alter role job reset " + SETTING,
+                "alter database shop reset " + SETTING,
+                "alter database postgres reset " + SETTING,
+                "revoke execute on function pg_show_all_file_settings() from freno",
+                "select pg_reload_conf()");
+    }
+
+    private static PostgresServer connect(String database) throws ServerException {
+        PostgresSettings settings = new PostgresSettings(
+                lab.probeUser().name(),
+                new Secret(lab.probeUser().password()),
+                database,
+                Tls.DISABLED,
+                1,
+                1,
+                List.of());
+        return (PostgresServer) settings.connector(LIMIT, () -> new Moment(System.nanoTime(), 0))
+                .connect(InstanceKey.parse(lab.primary().address(), 0));
+    }
+
+    private static LatestWrite written(PostgresServer server) throws ServerException {
+        return Objects.requireNonNull(server.look().written());
+    }
+
+    /**
+     * Jobs died in a database that was read-only, while freno let them write: it looked at the server's configuration
+     * file alone.
+     */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            alter database shop set R = on                                               | shop     | true
+            alter database shop set R = on                                               | postgres | false
+            alter database postgres set R = on                                           | postgres | false
+            alter role all set R = 'yes'                                                 | shop     | true
+            alter role all set R = 'yes'                                                 | postgres | true
+            alter role all in database shop set R = true                                 | shop     | true
+            alter role all set R = on; alter database shop set R = off                   | shop     | false
+            alter role all set R = on; alter database postgres set R = off               | postgres | true
+            alter role job set R = on                                                    | shop     | false
+            alter role freno set R = on                                                  | shop     | false
+            alter system set R = on                                                      | shop     | true
+            alter system set R = on                                                      | postgres | true
+            alter system set R = on; alter database shop set R = off                     | shop     | false
+            alter system set R = on; alter database postgres set R = off; G              | postgres | true
+            alter system set R = on; alter role freno set R = off; G                     | postgres | true
+            alter system set R = on; alter role freno set R = on; G                      | postgres | true
+            alter role freno set R = on; G                                               | postgres | false
+            """)
+    void look_whereverJobsAreMadeReadOnly_saysSo(String statements, String database, boolean isReadOnly)
+            throws ServerException {
+        change((statements + "; select pg_reload_conf()")
+                .replace("R", SETTING)
+                .replace("G", "grant execute on function pg_show_all_file_settings() to freno")
+                .split("; "));
+        eventually("that the server has read its settings", () -> {
+            try (PostgresServer server = connect(database)) {
+                return written(server).readOnly() == isReadOnly;
+            } catch (ServerException failed) {
+                throw new AssertionError(failed);
+            }
+        });
+    }
+
+    @Test
+    void look_whereFrenosAccountHidesWhatTheServerHas_saysThat() throws ServerException {
+        change("alter system set " + SETTING + " = on", "alter role freno set " + SETTING + " = on");
+        try (PostgresServer server = connect("shop")) {
+            assertThat(server.look().note())
+                    .asString()
+                    .isEqualTo("its " + SETTING + " is hidden by that of freno's account or database");
+        }
+    }
+
+    /** A connection that was opened while the database was read-only did not see that the server became so. */
+    @Test
+    void look_onAConnectionWhoseSettingsArePast_asksForAnotherOne() throws ServerException {
+        change("alter database shop set " + SETTING + " = on");
+        try (PostgresServer server = connect("shop")) {
+            assertThat(written(server).readOnly()).isTrue();
+            change(
+                    "alter database shop reset " + SETTING,
+                    "alter system set " + SETTING + " = on",
+                    "select pg_reload_conf()");
+            eventually("that the connection is given up", () -> {
+                try {
+                    server.look();
+                    return false;
+                } catch (ServerException past) {
+                    return past.kind() == FailureKind.QUERY;
+                }
+            });
+        }
+        try (PostgresServer server = connect("shop")) {
+            assertThat(written(server).readOnly()).isTrue();
+        }
+    }
+
+    /**
+     * After commits that do not wait for the disk, a standby lacked what was committed seconds ago, and was said to be
+     * up to date.
+     */
+    @Test
+    void look_afterCommitsThatAreNotOnDisk_tellsSinceWhenThePositionIsComplete() throws Exception {
+        try (PostgresServer server = connect("postgres");
+                Connection job = lab.primary().connect()) {
+            awaitLogOnDisk(server);
+            job.createStatement().execute("set synchronous_commit = off");
+            eventually("a second that the position lacks", () -> {
+                job.createStatement().execute("insert into t values (1)");
+                return lackingNanos(server) > 1e9;
+            });
+            job.createStatement().execute("set synchronous_commit = on");
+            job.createStatement().execute("insert into t values (1)");
+            assertThat(lackingNanos(server)).isZero();
+        }
+    }
+
+    /** What a transaction has written that has not ended stays in memory, and nobody misses it. */
+    @Test
+    void look_duringATransactionThatHasWritten_isComplete() throws Exception {
+        try (PostgresServer server = connect("postgres");
+                Connection job = lab.primary().connect()) {
+            awaitLogOnDisk(server);
+            job.setAutoCommit(false);
+            job.createStatement().execute("insert into t values (1)");
+            assertThat(lackingNanos(server)).isZero();
+        }
+    }
+
+    /** A commit that waits for the disk takes all with it that was written before. */
+    private static void awaitLogOnDisk(PostgresServer server) {
+        eventually("a log that is on disk", () -> {
+            lab.primary().execute("insert into t values (1)");
+            return lackingNanos(server) == 0;
+        });
+    }
+
+    private static long lackingNanos(PostgresServer server) {
+        try {
+            return written(server).lackingNanos();
+        } catch (ServerException failed) {
+            throw new AssertionError(failed);
+        }
+    }
+
+    @Test
+    void look_withoutTheDatabaseOfJobs_namesThoseThatAreReadOnly() throws ServerException {
+        change("alter database shop set " + SETTING + " = on");
+        try (PostgresServer server = connect("postgres")) {
+            assertThat(server.look().note()).asString().isEqualTo("read-only databases: shop");
+        }
+    }
+}

@@ -9,7 +9,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Jobs on tables that an application writes to between their chunks. */
-abstract class BusyDatabaseContract extends BusyDatabase {
+abstract class BusyDatabaseContract extends BusyDatabase implements KeylessTableContract {
+    @Override
+    public BusyDatabase database() {
+        return this;
+    }
+
     void createCartsAndOrders() throws SQLException {
         sql(
                 "CREATE TABLE carts (id INT PRIMARY KEY)",

@@ -1,6 +1,8 @@
 package dev.freno.client.change.sql;
 
+import dev.freno.client.change.sql.Sql.Condition;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,4 +16,12 @@ public sealed interface ChunkRows {
 
     /** The rows with these keys, of which there is at least one. */
     record Listed(List<Key> keys) implements ChunkRows {}
+
+    /**
+     * The rows of a table without a unique key for which a condition is true.
+     *
+     * @param condition returns the condition for the prefix of the table's columns, such as {@code o.}
+     * @param limit the {@code LIMIT} that MySQL's statements get; 0 for none
+     */
+    record Selected(Function<String, Condition> condition, int limit) implements ChunkRows {}
 }

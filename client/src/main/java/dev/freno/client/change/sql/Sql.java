@@ -25,7 +25,25 @@ public final class Sql {
      *
      * <p>Immutable.
      */
-    public record Condition(String sql, List<Value> values) {}
+    public record Condition(String sql, List<Value> values) {
+        /** Both conditions together. */
+        public Condition and(Condition other) {
+            return joined(" AND ", List.of(this, other));
+        }
+
+        /** At least one of these conditions, of which there must be one or more. */
+        public static Condition anyOf(List<Condition> alternatives) {
+            return joined(" OR ", alternatives);
+        }
+
+        private static Condition joined(String operator, List<Condition> parts) {
+            return new Condition(
+                    "("
+                            + String.join(
+                                    operator, parts.stream().map(Condition::sql).toList()) + ")",
+                    parts.stream().flatMap(part -> part.values().stream()).toList());
+        }
+    }
 
     /** A value, and how it is sent. */
     public record Value(int sqlType, String text) {
@@ -92,6 +110,15 @@ public final class Sql {
         return rows(connection, sql, values).stream()
                 .map(row -> row.values().iterator().next())
                 .toList();
+    }
+
+    /** Counts the rows for which a condition is true, but stops reading when the count reaches a limit. */
+    public static long countUpTo(Connection connection, String table, Condition rows, long limit) throws SQLException {
+        return Long.parseLong(text(
+                connection,
+                "SELECT COUNT(*) FROM (SELECT 1 FROM " + table + " WHERE " + rows.sql() + " LIMIT " + limit
+                        + ") counted",
+                rows.values().toArray()));
     }
 
     /** The first column of the first row; empty if there is none. */

@@ -8,29 +8,34 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The primary key of a table: which columns, and how to say in SQL which rows have some keys, or lie between two of
- * them. All comparisons are the database's, so that collations and types are what they are there.
+ * The columns by which a job addresses the rows of a table, and the SQL for rows that have certain keys or lie between
+ * two keys. The server makes all comparisons, so its collations and types apply.
+ *
+ * <p>The key is the primary key, or else a unique key whose columns are {@code NOT NULL}. For a table that has neither,
+ * {@link #isUnique} is false, and the package {@code keyless} selects the rows of each chunk.
  *
  * <p>Immutable.
  */
 public final class TableKey {
     /**
-     * A column of a primary key.
+     * A column of a key.
      *
      * @param name quoted where SQL needs that
-     * @param text the expression that reads it, with {@code %s} for its name
-     * @param type the name of its type in SQL; empty if a value of it needs no cast
-     * @param sqlType in which values are sent, from {@link java.sql.Types}
-     * @param order what the index sorts by instead of {@code <}, {@code <=}, {@code >} and {@code =}; empty for these
-     * @param isOrdered whether rows come in the order in which SQL compares them
+     * @param text the expression that reads the column, with {@code %s} for its name
+     * @param type the SQL type to which a parameter is cast; empty if it needs no cast
+     * @param sqlType the type in which parameters are sent, from {@link java.sql.Types}
+     * @param order the index's operators for {@code <}, {@code <=}, {@code >} and {@code =}, if they are not these
+     * @param isOrdered whether the index sorts the values in the order in which SQL compares them
      * @param isWholeNumber whether the values are whole numbers
      */
     public record Column(
@@ -42,17 +47,31 @@ public final class TableKey {
             boolean isOrdered,
             boolean isWholeNumber) {
 
-        /** The same in a table that a statement names like this, such as {@code o.}. */
-        Column of(String alias) {
-            return new Column(alias + name, text, type, sqlType, order, isOrdered, isWholeNumber);
+        /** The same column with the prefix of a table's alias, such as {@code o.}. */
+        public Column of(String alias) {
+            return named(alias + name);
         }
 
-        /** The expression that reads it as a text. */
-        String read() {
+        /** Another column whose values are read and sent in the same way. */
+        public Column named(String otherName) {
+            return new Column(otherName, text, type, sqlType, order, isOrdered, isWholeNumber);
+        }
+
+        /** The expression that reads the column as a text. */
+        public String read() {
             return text.formatted(name);
         }
 
-        /** Stands for a value of it in SQL. */
+        /** The result of {@link #read} at a position of a row; null for {@code NULL}. */
+        public @Nullable String value(ResultSet row, int position) throws SQLException {
+            if (sqlType != Types.VARBINARY) {
+                return row.getString(position);
+            }
+            byte[] bytes = row.getBytes(position);
+            return bytes == null ? null : HexFormat.of().formatHex(bytes);
+        }
+
+        /** The placeholder for a value of the column. */
         String place() {
             return type.isEmpty() ? "?" : "CAST(? AS " + type + ")";
         }
@@ -63,43 +82,84 @@ public final class TableKey {
         }
     }
 
+    /** The primary key, then keys that allow keyset pagination, then short keys. Statistics play no part. */
+    private static final Comparator<Index> PREFERRED = Comparator.comparing((Index index) -> !index.isPrimary())
+            .thenComparing(index -> index.rangeParts().size() < index.parts().size())
+            .thenComparingInt(index -> index.parts().size());
+
     private final Dialect dialect;
 
     /** As a statement names it, with quotes where they are needed. */
     private final String table;
 
     private final List<Column> columns;
+    private final boolean isUnique;
 
-    private TableKey(Dialect dialect, String table, List<Column> columns) {
+    private TableKey(Dialect dialect, String table, List<Column> columns, boolean isUnique) {
         this.dialect = dialect;
         this.table = table;
         this.columns = columns;
+        this.isUnique = isUnique;
     }
 
     /**
-     * That of this table.
+     * Looks up the key of a table.
      *
-     * @throws IllegalArgumentException if it has none, or one that cannot be used
+     * @throws IllegalArgumentException if there is no such table, or if its primary key cannot be used
      */
     public static TableKey of(Connection connection, Dialect dialect, String table) throws SQLException {
-        List<Column> columns = dialect.primaryKey(connection, table);
-        if (columns.isEmpty()) {
-            throw new IllegalArgumentException(
-                    dialect.hasTable(connection, table)
-                            ? table + " has no primary key, by which a job finds its rows again"
-                            : "there is no table " + table + dialect.namesAdvice(table));
+        String quoted = dialect.quoted(connection, table);
+        Index best = quoted.isEmpty()
+                ? null
+                : Index.readAll(connection, dialect, quoted).stream()
+                        .filter(index -> index.isPrimary()
+                                || (index.identifiesRows() && index.obstacle().isEmpty()))
+                        .min(PREFERRED)
+                        .orElse(null);
+        if (best != null) {
+            return unique(dialect, quoted, best);
         }
-        return new TableKey(dialect, dialect.quoted(connection, table), columns);
+        List<String> names = dialect.columns(connection, table);
+        if (names.isEmpty()) {
+            throw new IllegalArgumentException("there is no table " + table + dialect.namesAdvice(table));
+        }
+        throw new IllegalArgumentException(table + " has no primary key, and no unique key with NOT NULL columns");
     }
 
-    /** The same in a statement that names the table like this, such as {@code o.}; empty if it need not. */
+    private static TableKey unique(Dialect dialect, String table, Index index) {
+        if (!index.obstacle().isEmpty()) {
+            throw new IllegalArgumentException(index.obstacle());
+        }
+        return new TableKey(
+                dialect, table, index.parts().stream().map(Index.Part::column).toList(), true);
+    }
+
+    /**
+     * The leading columns of an index of the same table, which need be neither unique nor {@code NOT NULL}. Its ranges
+     * leave out each row that has a {@code NULL} in one of the columns.
+     */
+    public TableKey along(List<Column> indexColumns) {
+        return new TableKey(dialect, table, indexColumns, false);
+    }
+
+    /** The same key with the prefix of a table's alias, such as {@code o.}; the prefix can be empty. */
     public TableKey of(String alias) {
         return alias.isEmpty()
                 ? this
                 : new TableKey(
                         dialect,
                         table,
-                        columns.stream().map(column -> column.of(alias)).collect(Collectors.toList()));
+                        columns.stream().map(column -> column.of(alias)).toList(),
+                        isUnique);
+    }
+
+    public List<Column> columns() {
+        return columns;
+    }
+
+    /** Whether the key identifies a row. */
+    public boolean isUnique() {
+        return isUnique;
     }
 
     public String table() {
@@ -110,18 +170,21 @@ public final class TableKey {
         return columns.stream().map(Column::name).toList();
     }
 
-    /** Whether it is one column with whole numbers. */
+    /** Whether the key is one column with whole numbers. */
     public boolean isWholeNumber() {
         return columns.size() == 1 && columns.get(0).isWholeNumber();
     }
 
-    /** Whether rows can be walked along it. */
+    /** Whether keyset pagination works along the key. */
     public boolean isOrdered() {
         return columns.stream().allMatch(Column::isOrdered);
     }
 
     /** The condition for these rows. */
     public Condition condition(ChunkRows rows) {
+        if (rows instanceof ChunkRows.Selected selected) {
+            return selected.condition().apply("");
+        }
         if (rows instanceof ChunkRows.Range range) {
             List<Value> values = new ArrayList<>();
             return new Condition(chunk(range.after(), range.upTo(), values), values);
@@ -147,8 +210,12 @@ public final class TableKey {
         }
         return condition
                 .append(compared(first, "<", "<=", upTo, values))
-                .append(")")
+                .append(isUnique ? ")" : " AND " + withoutNulls() + ")")
                 .toString();
+    }
+
+    private String withoutNulls() {
+        return columns.stream().map(column -> column.name() + " IS NOT NULL").collect(Collectors.joining(" AND "));
     }
 
     private int firstDifference(@Nullable Key after, Key upTo) {
@@ -197,9 +264,10 @@ public final class TableKey {
     }
 
     /**
-     * The same for a chunk. If that ends with another tenant than it begins with, PostgreSQL would expect all rows of
-     * both. So it gets the parts, too, which it can look up. The whole comparison still decides which rows are meant,
-     * since two texts can be equal for the database; {@code IS TRUE} keeps it away from the index.
+     * The range for a statement that changes rows. If a range of {@code (tenant, id)} spans two tenants, PostgreSQL
+     * expects all rows of both tenants, and scans the table. So the condition also lists the pieces of the range, which
+     * the index can look up. The row comparison still decides which rows are meant, because a collation can treat two
+     * different texts as equal; {@code IS TRUE} keeps the planner from using that comparison for the index.
      */
     private String chunk(@Nullable Key after, Key upTo, List<Value> values) {
         String range = range(after, upTo, values);
@@ -219,31 +287,41 @@ public final class TableKey {
                 + compared(i, "=", upTo, values) + " AND " + compared(i + 1, "<", "<=", upTo, values) + "))";
     }
 
-    /** A statement for these rows. */
+    /** Prepares a statement in which each {@code {chunk}} selects these rows. */
     public PreparedStatement prepare(Connection connection, String prefix, Template statement, ChunkRows rows)
             throws SQLException {
         List<Value> values = new ArrayList<>();
         String sql = statement.with(alias -> {
-            Condition condition = of(alias).condition(rows);
+            Condition condition = rows instanceof ChunkRows.Selected selected
+                    ? selected.condition().apply(alias)
+                    : of(alias).condition(rows);
             values.addAll(condition.values());
             return condition.sql();
         });
-        return Sql.prepare(connection, prefix + sql, values.toArray());
+        String limit =
+                rows instanceof ChunkRows.Selected selected && selected.limit() > 0 ? " LIMIT " + selected.limit() : "";
+        return Sql.prepare(connection, prefix + sql + limit, values.toArray());
     }
 
-    /** What reads the key of a row, as {@link #key} expects it. */
+    /** The select list that reads the key of a row, as {@link #key} expects it. */
     public String read() {
         return list(columns, Column::read);
     }
 
     /** The key of a row whose first columns are {@link #read}. */
     public Key key(ResultSet row) throws SQLException {
+        return Objects.requireNonNull(readValues(row, 1, columns), "a key contains no NULL");
+    }
+
+    /** The values of some columns, beginning at a position of a row; null if one of them is {@code NULL}. */
+    public static @Nullable Key readValues(ResultSet row, int position, List<Column> columns) throws SQLException {
         List<String> parts = new ArrayList<>();
-        for (int i = 1; i <= columns.size(); i++) {
-            parts.add(
-                    columns.get(i - 1).sqlType() == Types.VARBINARY
-                            ? HexFormat.of().formatHex(row.getBytes(i))
-                            : row.getString(i));
+        for (Column column : columns) {
+            String value = column.value(row, position + parts.size());
+            if (value == null) {
+                return null;
+            }
+            parts.add(value);
         }
         return new Key(parts);
     }
@@ -252,7 +330,8 @@ public final class TableKey {
     public @Nullable Key last(Connection connection) throws SQLException {
         return first(
                 connection,
-                "ORDER BY " + list(of("k.").columns, column -> column.name() + " DESC") + " LIMIT 1",
+                (isUnique ? "" : "WHERE " + withoutNulls() + " ") + "ORDER BY "
+                        + list(of("k.").columns, column -> column.name() + " DESC") + " LIMIT 1",
                 List.of());
     }
 

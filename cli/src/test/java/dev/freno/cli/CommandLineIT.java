@@ -211,6 +211,7 @@ class CommandLineIT {
         Path program = InstalledProgram.home();
         assertThat(program.resolve("lib/freno.jsa")).isNotEmptyFile();
         assertThat(program.resolve("lib/commands.aot")).isNotEmptyFile();
+        assertThat(program.resolve("lib/change.aot")).isNotEmptyFile();
         assertThat(program.resolve("train.log")).isEmptyFile();
     }
 }

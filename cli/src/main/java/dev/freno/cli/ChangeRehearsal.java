@@ -1,0 +1,85 @@
+package dev.freno.cli;
+
+import dev.freno.client.CheckService;
+import dev.freno.server.Features;
+import dev.freno.server.PrivateNode;
+import dev.freno.server.config.ConfigLoader;
+import java.io.IOException;
+import java.net.JarURLConnection;
+import java.net.URL;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.jar.JarEntry;
+import java.util.regex.Pattern;
+
+/**
+ * Runs as much of {@code freno change} as is possible without a database, so that the JVM can archive the classes in
+ * {@code change.aot}. Without that archive, loading and linking them takes longer than a small purge. The script {@code
+ * lib/train} calls this class after an installation.
+ */
+final class ChangeRehearsal {
+    /** No server listens here, so each login fails at once. */
+    private static final String NO_SERVER = "127.0.0.1:1";
+
+    private static final String STORES = """
+            {"MySQL": {"User": "train", "ThrottleThreshold": 1,
+               "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["%1$s"]}}}},
+             "PostgreSQL": {"User": "train", "ThrottleThreshold": 1,
+               "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["%1$s"]}}}}}
+            """.formatted(NO_SERVER);
+
+    /** One class from each jar of which a job needs more after its login. */
+    private static final List<String> JARS = List.of(
+            "dev/freno/cli/Freno.class",
+            "dev/freno/client/Freno.class",
+            "org/mariadb/jdbc/Driver.class",
+            "org/postgresql/Driver.class");
+
+    private static final Pattern NEEDED_AFTER_LOGIN = Pattern.compile("(dev/freno/(cli/(change|login|watch)|client"
+            + "|core|server/(net|stores))|org/mariadb/jdbc(/(client|codec|export|message|plugin/codec|util)|(?=/[A-Z]))"
+            + "|org/postgresql/(core|hostchooser|jdbc|util))/.*\\.class");
+
+    private ChangeRehearsal() {}
+
+    public static void main(String[] ignored) throws IOException {
+        for (String kind : List.of("mysql", "postgresql")) {
+            String[] arguments = {
+                "change", "--database", kind + "://train@" + NO_SERVER + "/train", "--delete-from=t", "--where=true"
+            };
+            Freno.commandLine(arguments).execute(arguments);
+        }
+        try (PrivateNode node =
+                PrivateNode.start(ConfigLoader.stores(STORES, Map.of(), Features.PLUGINS), event -> {})) {
+            for (String store : List.of("mysql/train", "postgresql/train")) {
+                var _ = dev.freno.client.Freno.in(target -> node.checks()
+                                .answer(target)
+                                .thenApply(answer -> new CheckService.Reply(answer.status(), answer.body())))
+                        .check("train", store);
+            }
+        }
+        for (String member : JARS) {
+            loadClassesBeside(member);
+        }
+        LogLevels.end();
+        System.exit(0);
+    }
+
+    /** Loads classes from the jar that contains this file, without initializing them. */
+    private static void loadClassesBeside(String member) throws IOException {
+        ClassLoader loader = ClassLoader.getSystemClassLoader();
+        URL location = Objects.requireNonNull(loader.getResource(member), member);
+        if (!(location.openConnection() instanceof JarURLConnection jar)) {
+            return;
+        }
+        for (JarEntry entry : jar.getJarFile().stream().toList()) {
+            if (NEEDED_AFTER_LOGIN.matcher(entry.getName()).matches()) {
+                try {
+                    Class.forName(entry.getName().replaceFirst("\\.class$", "").replace('/', '.'), false, loader);
+                } catch (ClassNotFoundException | LinkageError needsOptionalLibrary) {
+                    // A job does not load this class either.
+                }
+            }
+        }
+    }
+}

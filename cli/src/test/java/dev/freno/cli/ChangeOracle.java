@@ -103,6 +103,13 @@ final class ChangeOracle {
         return new Result(verdict, report);
     }
 
+    /** How many cases have had this verdict so far. */
+    int count(Verdict verdict) {
+        return summary.values().stream()
+                .mapToInt(verdicts -> verdicts.getOrDefault(verdict, 0))
+                .sum();
+    }
+
     /** How often there was each verdict, by what the cases were about, and why some were refused. */
     String summary() {
         StringBuilder lines = new StringBuilder();
@@ -128,7 +135,7 @@ final class ChangeOracle {
     }
 
     /** In this process, whose standard output the command uses. */
-    private static CommandNode.Outcome run(List<String> command) {
+    static CommandNode.Outcome run(List<String> command) {
         PrintStream standard = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
@@ -174,14 +181,18 @@ final class ChangeOracle {
         return more;
     }
 
-    /** Arguments: {@code MARIADB}, {@code MYSQL} or {@code POSTGRESQL}, the first seed, and the number of cases. */
+    /**
+     * Prints the verdict of each seed, so that two versions can be compared. The arguments are {@code MARIADB},
+     * {@code MYSQL} or {@code POSTGRESQL}, the first seed, and the number of cases.
+     */
     public static void main(String[] arguments) throws Exception {
         try (TwinDatabases databases = TwinDatabases.start(TwinDatabases.Kind.valueOf(arguments[0]))) {
             ChangeOracle oracle = new ChangeOracle(databases);
             long first = Long.parseLong(arguments[1]);
             for (long seed = first; seed < first + Long.parseLong(arguments[2]); seed++) {
                 Result result = oracle.judge(seed);
-                if (result.isFailure()) {
+                System.out.println("seed " + seed + ": " + result.verdict());
+                if (result.isFailure() || result.verdict() == Verdict.REFUSED) {
                     System.out.println(result.report());
                 }
             }

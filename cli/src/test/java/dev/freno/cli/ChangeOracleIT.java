@@ -17,6 +17,9 @@ class ChangeOracleIT {
     private static final long SEED = Long.getLong("oracle.seed", 1);
     private static final int CASES = Integer.getInteger("oracle.cases", 20);
 
+    /** Some cases have to be refused. Without this minimum, a command that refuses all of them would pass. */
+    private static final double LEAST_ACCEPTED_SHARE = 0.6;
+
     @ParameterizedTest
     @EnumSource(names = "MYSQL", mode = EnumSource.Mode.EXCLUDE)
     void change_ofAnyKind_leavesWhatThePlainStatementLeaves(TwinDatabases.Kind kind) throws Exception {
@@ -34,7 +37,10 @@ class ChangeOracleIT {
                 }
             }
             System.out.println(oracle.summary());
+            assertThat(failures).isEmpty();
+            assertThat(oracle.count(ChangeOracle.Verdict.SAME))
+                    .as("accepted cases of %d:%n%s", CASES, oracle.summary())
+                    .isGreaterThanOrEqualTo((int) (LEAST_ACCEPTED_SHARE * CASES));
         }
-        assertThat(failures).isEmpty();
     }
 }

@@ -58,6 +58,15 @@ public abstract class Bench implements Callable<Integer> {
         demand(value >= least, option + " must be " + least + " or more, not " + value);
     }
 
+    /** Refuses values of {@code --server} that name no database server. */
+    final void demandKnownServers(List<String> servers) {
+        for (String server : servers) {
+            demand(
+                    List.of("mariadb", "postgresql", "mysql").contains(server),
+                    "--server: '" + server + "' is none of mariadb, postgresql and mysql");
+        }
+    }
+
     final void demand(boolean holds, String message) {
         if (!holds) {
             throw new ParameterException(spec.commandLine(), message);

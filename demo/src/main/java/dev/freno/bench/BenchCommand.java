@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
             FailoverBench.class,
             FaultsBench.class,
             LagBench.class,
+            OrphansBench.class,
             PostgresBench.class,
             ProbeBench.class,
             ReactionBench.class,

@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Old rows are deleted by an indexed date: by {@code freno change}, by pt-archiver along the index, and by the loop
- * that people write, one after the other on the same kind of table. The time that a command needs to start is that on
- * an empty table, and is left out. Who leaves rows breaks a promise.
+ * Deletes old rows by an indexed date with {@code freno change}, with pt-archiver along the index, and with a plain
+ * loop, one after the other on equal tables. It prints the time of the whole command, and the time without the start,
+ * which is measured on an empty table. It fails if a tool leaves rows.
  */
 @Command(
         name = "change",
@@ -29,18 +30,13 @@ import picocli.CommandLine.Option;
 final class ChangeBench extends Bench.OfRounds {
     private static final int CHUNK = 1_000;
 
-    /** Less than this cannot be told from the start of a command. */
+    /** A shorter time is within the noise of starting a command, so no ratio is printed for it. */
     private static final double LEAST_SECONDS = 0.1;
 
-    /** The quickest of so many counts. */
+    /** The start of a command is measured this often, and the shortest time is used. */
     private static final int STARTS = 3;
 
     private static final Duration LIMIT = Duration.ofHours(2);
-
-    /** Memory for the servers' pages, so that the largest table fits. */
-    private static final int LEAST_MEGABYTES = 256;
-
-    private static final int ROWS_PER_MEGABYTE = 3_000;
 
     @Option(
             names = "--rows",
@@ -55,6 +51,13 @@ final class ChangeBench extends Bench.OfRounds {
             paramLabel = "N",
             description = "How many of them a purge deletes that comes back each night (default: ${DEFAULT-VALUE}).")
     int nightly = 30_000;
+
+    @Option(
+            names = "--deleted",
+            paramLabel = "SHARE",
+            split = ",",
+            description = "Which purges are measured: ${COMPLETION-CANDIDATES} (default: each of them).")
+    List<Share> shares = List.of(Share.values());
 
     @Option(names = "--scattered", description = "The dates do not follow the primary key.")
     boolean isScattered;
@@ -83,7 +86,7 @@ final class ChangeBench extends Bench.OfRounds {
     }
 
     /** What is deleted. */
-    private enum Share {
+    enum Share {
         NIGHTLY,
         HALF,
         ALL,
@@ -92,12 +95,14 @@ final class ChangeBench extends Bench.OfRounds {
     }
 
     /**
-     * One run.
+     * The measurements of one run.
      *
+     * @param readForEach how many rows and index entries the server has read for each deleted row
+     * @param workSeconds the time without the start of the command
      * @param slowdown how long the last third of the rows took, as a multiple of the second third; 0 if that was not
      *     watched
      */
-    private record Result(double readForEach, double seconds, double slowdown) {}
+    private record Result(double readForEach, double wholeSeconds, double workSeconds, double slowdown) {}
 
     @Override
     void check() {
@@ -105,23 +110,15 @@ final class ChangeBench extends Bench.OfRounds {
         atLeast(1, "--nightly", nightly);
         sizes.forEach(rows ->
                 demand(rows >= 4 * nightly, "--rows must be at least four times --nightly, and " + rows + " is less"));
-        servers.forEach(server -> demand(
-                List.of("mariadb", "postgresql", "mysql").contains(server),
-                "--server: '" + server + "' is none of mariadb, postgresql and mysql"));
+        demandKnownServers(servers);
     }
 
     @Override
     void measure() throws IOException, SQLException, InterruptedException {
-        int megabytes =
-                LEAST_MEGABYTES + sizes.stream().mapToInt(rows -> rows).max().orElseThrow() / ROWS_PER_MEGABYTE;
+        int mostRows = sizes.stream().mapToInt(rows -> rows).max().orElseThrow();
         Path directory = Files.createTempDirectory("freno-bench-");
         for (String server : servers) {
-            try (PurgedServer purged =
-                    switch (server) {
-                        case "mariadb" -> PurgedServer.mariaDb(megabytes);
-                        case "mysql" -> PurgedServer.mySql(mySql, megabytes);
-                        default -> PurgedServer.postgreSql(megabytes);
-                    }) {
+            try (PurgedServer purged = PurgedServer.start(server, mySql, mostRows)) {
                 for (int rows : sizes) {
                     compare(purged, rows, tools(purged, directory.resolve("log")));
                 }
@@ -194,10 +191,10 @@ final class ChangeBench extends Bench.OfRounds {
 
                 %s, %,d rows
 
-                | deleted | by | rows read for each | time | freno's time beside it | slowdown |
-                |---|---|---|---|---|---|
+                | deleted | by | rows read for each | whole command | freno / this | without start | freno / this | slowdown |
+                |---|---|---|---|---|---|---|---|
                 """, server, rows);
-        for (Share share : Share.values()) {
+        for (Share share : shares) {
             Map<String, List<Result>> results = new LinkedHashMap<>();
             if (share == Share.NIGHTLY) {
                 server.fill(rows, isScattered);
@@ -213,21 +210,24 @@ final class ChangeBench extends Bench.OfRounds {
     }
 
     private void print(Share share, Map<String, List<Result>> results) {
-        double own = Percentiles.of(results.values().iterator().next(), Result::seconds)
-                .median();
-        results.forEach((tool, all) -> {
-            double seconds = Percentiles.of(all, Result::seconds).median();
-            double slowdown = Percentiles.of(all, Result::slowdown).median();
-            out.printf(
-                    Locale.ROOT,
-                    "| %s | %s | %.1f | %.2f s | %s | %s |%n",
-                    share.name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                    tool,
-                    Percentiles.of(all, Result::readForEach).median(),
-                    seconds,
-                    ratio(Math.min(own, seconds) < LEAST_SECONDS ? 0 : own / seconds),
-                    ratio(slowdown));
-        });
+        List<Result> freno = results.values().iterator().next();
+        results.forEach((tool, runs) -> out.printf(
+                Locale.ROOT,
+                "| %s | %s | %.1f | %s | %s | %s |%n",
+                share.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                tool,
+                Percentiles.of(runs, Result::readForEach).median(),
+                timeAndRatio(runs, freno, Result::wholeSeconds),
+                timeAndRatio(runs, freno, Result::workSeconds),
+                ratio(Percentiles.of(runs, Result::slowdown).median())));
+    }
+
+    /** Two cells: the median time of a tool, and freno's as a multiple of it. */
+    private static String timeAndRatio(List<Result> runs, List<Result> freno, ToDoubleFunction<Result> time) {
+        double seconds = Percentiles.of(runs, time).median();
+        double frenoSeconds = Percentiles.of(freno, time).median();
+        boolean isTooShort = Math.min(frenoSeconds, seconds) < LEAST_SECONDS;
+        return String.format(Locale.ROOT, "%.2f s | %s", seconds, ratio(isTooShort ? 0 : frenoSeconds / seconds));
     }
 
     private static String ratio(double value) {
@@ -275,7 +275,7 @@ final class ChangeBench extends Bench.OfRounds {
         if (left > 0) {
             throw new BrokenPromiseException(name + " has left " + left + " rows");
         }
-        return new Result((double) read / deleted, seconds - start, slowdown);
+        return new Result((double) read / deleted, seconds, seconds - start, slowdown);
     }
 
     private static double seconds(String name, Tool tool, String table, String condition) {

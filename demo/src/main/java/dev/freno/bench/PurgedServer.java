@@ -13,6 +13,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
 
 /**
  * A server with the database {@code bulk}, whose table {@code orders} is purged by an indexed date. The account
@@ -25,6 +28,8 @@ abstract sealed class PurgedServer implements AutoCloseable {
     /** How long a server may take to remove what was deleted. */
     private static final Duration CLEAN = Duration.ofMinutes(10);
 
+    private static final int LEAST_MEGABYTES = 256;
+    private static final int ROWS_PER_MEGABYTE = 3_000;
     private static final int FIRST_ROWS = 1_000;
     private static final int ROWS_PER_MINUTE = 10;
 
@@ -38,26 +43,35 @@ abstract sealed class PurgedServer implements AutoCloseable {
         this.end = end;
     }
 
-    /** @param megabytes the memory for pages */
-    static PurgedServer mariaDb(int megabytes) throws SQLException {
+    /**
+     * Starts a server with enough memory for a table of so many rows.
+     *
+     * @param server {@code mariadb}, {@code mysql} or {@code postgresql}
+     * @param mySqlRoot the directory in which MySQL is installed
+     */
+    static PurgedServer start(String server, Path mySqlRoot, int rows) throws SQLException {
+        int megabytes = LEAST_MEGABYTES + rows / ROWS_PER_MEGABYTE;
+        return switch (server) {
+            case "mariadb" -> mariaDb(megabytes);
+            case "mysql" -> mySql(mySqlRoot, megabytes);
+            default -> postgreSql(megabytes);
+        };
+    }
+
+    private static PurgedServer mariaDb(int megabytes) throws SQLException {
         LabCluster cluster = LabCluster.start(
                 LabConfig.of(0).with("innodb-buffer-pool-size", megabytes + "M").with("innodb-log-file-size", "1G"));
         cluster.heartbeat().pause(); // it reads rows, too
         return new MySql("MariaDB", cluster.primary(), cluster);
     }
 
-    /**
-     * As above.
-     *
-     * @param root where MySQL is
-     */
-    static PurgedServer mySql(Path root, int megabytes) throws SQLException {
+    private static PurgedServer mySql(Path root, int megabytes) throws SQLException {
         MySqlServer server = MySqlServer.start(
                 root, 1, "--innodb-buffer-pool-size=" + megabytes + "M", "--innodb-redo-log-capacity=1G");
         return new MySql("MySQL", server, server);
     }
 
-    static PurgedServer postgreSql(int megabytes) throws SQLException {
+    private static PurgedServer postgreSql(int megabytes) throws SQLException {
         PostgresCluster cluster = PostgresCluster.start(LabConfig.of(0)
                 .with("shared_buffers", megabytes + "MB")
                 .with("max_wal_size", "8GB")
@@ -96,6 +110,15 @@ abstract sealed class PurgedServer implements AutoCloseable {
     /** Begins a transaction that sees all rows of now for as long as it is open. */
     abstract String[] snapshot();
 
+    /** Keeps the changes that are logged from now on, for {@link #transactionSizes}. */
+    abstract void recordTransactions() throws SQLException;
+
+    /**
+     * The size in bytes of each transaction since {@link #recordTransactions}: in the binary log, or as text of
+     * PostgreSQL's logical decoding.
+     */
+    abstract LongSummaryStatistics transactionSizes() throws SQLException;
+
     final int port() {
         return server.port();
     }
@@ -126,6 +149,19 @@ abstract sealed class PurgedServer implements AutoCloseable {
             row.next();
             return row.getString(1);
         }
+    }
+
+    /** The first column of all rows. */
+    final List<String> column(String query) throws SQLException {
+        List<String> values = new ArrayList<>();
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            while (row.next()) {
+                values.add(row.getString(1));
+            }
+        }
+        return values;
     }
 
     final long number(String query) throws SQLException {
@@ -190,6 +226,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         private static final int CLEAN_ENTRIES = 100;
 
         private final boolean isMariaDb;
+        private int firstRecordedLog;
 
         MySql(String name, DatabaseServer server, AutoCloseable end) throws SQLException {
             super(name, server, end);
@@ -255,6 +292,35 @@ abstract sealed class PurgedServer implements AutoCloseable {
         String[] snapshot() {
             return new String[] {"start transaction with consistent snapshot", "select 1 from orders limit 1"};
         }
+
+        @Override
+        void recordTransactions() throws SQLException {
+            execute("set global binlog_expire_logs_seconds = 0", "flush binary logs");
+            firstRecordedLog = column("show binary logs").size() - 1;
+        }
+
+        @Override
+        LongSummaryStatistics transactionSizes() throws SQLException {
+            LongSummaryStatistics sizes = new LongSummaryStatistics();
+            List<String> logs = column("show binary logs");
+            try (Connection connection = connect();
+                    Statement statement = connection.createStatement()) {
+                for (String log : logs.subList(firstRecordedLog, logs.size())) {
+                    try (ResultSet event = statement.executeQuery("show binlog events in '" + log + "'")) {
+                        long begin = 0;
+                        while (event.next()) {
+                            String type = event.getString("Event_type");
+                            if (type.endsWith("Gtid")) {
+                                begin = event.getLong("Pos");
+                            } else if (type.equals("Xid")) {
+                                sizes.accept(event.getLong("Pos") - begin);
+                            }
+                        }
+                    }
+                }
+            }
+            return sizes;
+        }
     }
 
     private static final class Postgres extends PurgedServer {
@@ -314,6 +380,19 @@ abstract sealed class PurgedServer implements AutoCloseable {
         @Override
         String[] snapshot() {
             return new String[] {"begin isolation level repeatable read", "select 1 from orders limit 1"};
+        }
+
+        @Override
+        void recordTransactions() throws SQLException {
+            execute("select pg_create_logical_replication_slot('recorded', 'test_decoding')");
+        }
+
+        @Override
+        LongSummaryStatistics transactionSizes() throws SQLException {
+            List<String> sizes = column("select sum(length(data)) from pg_logical_slot_get_changes('recorded', null,"
+                    + " null, 'skip-empty-xacts', 'on') group by xid::text");
+            execute("select pg_drop_replication_slot('recorded')");
+            return sizes.stream().mapToLong(Long::parseLong).summaryStatistics();
         }
     }
 }

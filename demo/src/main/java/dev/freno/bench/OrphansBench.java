@@ -1,0 +1,141 @@
+package dev.freno.bench;
+
+import dev.freno.lab.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * Purges orders without a customer from tables of several sizes, to show that neither the memory of
+ * {@code freno change} nor its transactions grow with the table. The transactions are read from the server's log, so
+ * they include freno's writes to its own table.
+ */
+@Command(name = "orphans", description = "The memory and the largest transaction of freno change, by the table's size.")
+final class OrphansBench extends Bench {
+    private static final String CONDITION = "not exists (select 1 from customers where customers.id = orders.customer)";
+
+    /** The orders refer to 1,000 customers, of which a tenth exist. */
+    private static final int CUSTOMERS = 100;
+
+    private static final int LEAST_ORPHANS = 900;
+    private static final int MOST_ORPHANS = 200_000_000;
+    private static final Duration MEMORY_INTERVAL = Duration.ofMillis(50);
+
+    @Option(
+            names = "--rows",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "20000,2000000",
+            description = "About how many orphans each purge deletes (default: ${DEFAULT-VALUE}).")
+    List<Integer> sizes = List.of();
+
+    @Option(
+            names = "--server",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "mariadb,postgresql",
+            description = "On which servers: mariadb, postgresql, mysql (default: ${DEFAULT-VALUE}).")
+    List<String> servers = List.of();
+
+    @Option(
+            names = "--mysql",
+            paramLabel = "DIRECTORY",
+            description = "Where MySQL is, such as an unpacked archive (default: ${DEFAULT-VALUE}).")
+    Path mySql = Path.of("/");
+
+    @Override
+    void check() {
+        for (int orphans : sizes) {
+            atLeast(LEAST_ORPHANS, "--rows", orphans);
+            demand(orphans <= MOST_ORPHANS, "--rows must be " + MOST_ORPHANS + " or less, not " + orphans);
+        }
+        demandKnownServers(servers);
+    }
+
+    @Override
+    void measure() throws IOException, SQLException {
+        out.println("| server | orphans | time | peak memory | transactions | the largest | as rows |");
+        out.println("|---|---|---|---|---|---|---|");
+        int mostOrphans = sizes.stream().mapToInt(rows -> rows).max().orElseThrow();
+        for (String name : servers) {
+            try (PurgedServer server = PurgedServer.start(name, mySql, mostOrphans)) {
+                for (int orphans : sizes) {
+                    purge(server, orphans);
+                }
+            }
+        }
+    }
+
+    private void purge(PurgedServer server, int wantedOrphans) throws IOException, SQLException {
+        server.fill(wantedOrphans + wantedOrphans / 9, false);
+        server.execute(
+                "drop table if exists customers",
+                "create table customers (id int primary key)",
+                "insert into customers select id - 1 from orders where id <= " + CUSTOMERS);
+        long rowsBefore = server.number("select count(*) from orders");
+        server.recordTransactions();
+        long beganNanos = System.nanoTime();
+        long peakKibibytes = runCommand(server);
+        double seconds = (System.nanoTime() - beganNanos) / 1e9;
+        long left = server.number("select count(*) from orders where " + CONDITION);
+        if (left > 0) {
+            throw new BrokenPromiseException("freno change has left " + left + " orphans");
+        }
+        long deleted = rowsBefore - server.number("select count(*) from orders");
+        LongSummaryStatistics transactions = server.transactionSizes();
+        out.printf(
+                Locale.ROOT,
+                "| %s | %,d | %.1f s | %,d MiB | %,d | %,d KiB | about %,.0f |%n",
+                server,
+                deleted,
+                seconds,
+                peakKibibytes / 1024,
+                transactions.getCount(),
+                transactions.getMax() / 1024,
+                (double) transactions.getMax() * deleted / transactions.getSum());
+    }
+
+    /** Returns the peak of the command's resident memory in KiB. */
+    private long runCommand(PurgedServer server) throws IOException {
+        List<String> command = Program.line(
+                serving.subList(0, serving.indexOf("serve")),
+                "change",
+                "--database",
+                server.address(),
+                "--delete-from",
+                "orders",
+                "--where",
+                CONDITION);
+        if (server.address().startsWith("postgresql")) {
+            command = Program.line(command, "--ignore", "slot.recorded"); // which is read only afterwards
+        }
+        Path log = Files.createTempFile("freno-bench-", ".log");
+        try (Program program = Program.start(command, log)) {
+            long peak = 0;
+            while (!program.awaitEnd(MEMORY_INTERVAL) && program.isAlive()) {
+                peak = Math.max(peak, peakMemory(program));
+            }
+            if (!program.awaitEnd(Duration.ZERO)) {
+                throw new BrokenPromiseException("freno change has failed:\n" + program.log());
+            }
+            return peak;
+        } finally {
+            Files.delete(log);
+        }
+    }
+
+    private static long peakMemory(Program program) {
+        try {
+            return ProcessUsage.status(program.pid(), "VmHWM");
+        } catch (IOException ended) {
+            return 0;
+        }
+    }
+}

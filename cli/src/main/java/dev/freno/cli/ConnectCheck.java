@@ -65,6 +65,9 @@ final class ConnectCheck {
         if (hosts > 0 && failures.isEmpty()) {
             out.println(name + ": " + hosts + (hosts == 1 ? " server answers" : " servers answer"));
         }
+        if (store.unwatched() != null) {
+            out.println("warning: " + name + ": " + store.unwatched());
+        }
         return hosts > 0 && failures.isEmpty();
     }
 }

@@ -81,7 +81,7 @@ class PostgresIT {
         pooler = startPooler();
         String stores = Stream.of(
                         store("all", "", addresses(lab.servers())),
-                        store("alone", "", lab.primary().address()),
+                        storeIgnoringStandbys("alone", lab.primary().address()),
                         store("standbys", "", addresses(lab.replicas())),
                         store("last", "", lab.standby(1).address()),
                         store(
@@ -95,7 +95,7 @@ class PostgresIT {
                                 "\"IgnoreHostsCount\": 1,",
                                 lab.primary().address(),
                                 lab.standby(0).address()),
-                        store("pooled", "", "127.0.0.1:" + poolerPort),
+                        storeIgnoringStandbys("pooled", "127.0.0.1:" + poolerPort),
                         store(
                                 "encrypted",
                                 "\"TLS\": {\"Mode\": \"verify-full\", \"CA\": \""
@@ -118,6 +118,12 @@ class PostgresIT {
         link.close();
         next.close();
         lab.close();
+    }
+
+    /** A store of only the primary would otherwise watch the standbys through it: see {@code ServeDatabaseIT}. */
+    private static String storeIgnoringStandbys(String name, String primary) {
+        return LocalNode.cluster(
+                name, "\"Metrics\": {\"archiver\": {\"ThrottleThreshold\": 30e6}, \"standbys\": {\"Watch\": true}}", primary);
     }
 
     private static String store(String name, String keys, String... hosts) {

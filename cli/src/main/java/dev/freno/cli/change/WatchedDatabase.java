@@ -210,6 +210,8 @@ final class WatchedDatabase implements AutoCloseable {
                     .closeObject();
         } else if (!hasReplicas && !guard.ignoresReplicas()) {
             json.openObject("standbys").closeObject();
+        } else if (!hasReplicas) {
+            json.openObject("lag").put("Watch", true).closeObject(); // so that the store gets no metric standbys
         }
         if (guard.maxBusy() != null) {
             json.openObject("busy")

@@ -1,5 +1,6 @@
 package dev.freno.server.stores.postgresql;
 
+import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.Measure;
 import dev.freno.core.store.MetricSpec.Ask;
 import dev.freno.server.config.StoreKind.KindMetric;
@@ -15,6 +16,28 @@ import java.util.stream.Stream;
 sealed interface PostgresQuery {
     /** Where the threshold of the lag is the given one. */
     KindMetric metric(double lag);
+
+    /** The query that a connection to this server runs. */
+    default PostgresQuery on(InstanceKey server) {
+        return this;
+    }
+
+    /**
+     * The metric {@code standbys} that a store gets if it lists only one server. If that server is the primary, it
+     * reports its standbys. If it is a standby, the operator has chosen to watch only this standby, so the primary that
+     * freno finds through it reports none.
+     */
+    record StandbysOfOnlyHost(InstanceKey host) implements PostgresQuery {
+        @Override
+        public KindMetric metric(double lag) {
+            return Named.STANDBYS.metric(lag);
+        }
+
+        @Override
+        public PostgresQuery on(InstanceKey server) {
+            return server.equals(host) ? Named.STANDBYS : this;
+        }
+    }
 
     /** What a configuration can name. The thresholds are those that proved themselves. */
     enum Named implements PostgresQuery {
@@ -33,6 +56,8 @@ sealed interface PostgresQuery {
         SNAPSHOT(Measure.SECONDS, Ask.FOLLOWERS, 600, Duration.ofSeconds(10), Counts.NEVER),
         /** Seconds behind of each standby, as the primary sees it: for standbys that freno cannot log in to. The threshold is that of the lag. */
         STANDBYS(Measure.AGE, Ask.FOLLOWERS, 1, Duration.ZERO, Counts.ALWAYS),
+        /** Like {@link #STANDBYS}, but a standby that has disconnected holds jobs until it is back or skipped. */
+        STANDBYS_UNTIL_SKIPPED(Measure.AGE, Ask.FOLLOWERS, 1, Duration.ZERO, Counts.ALWAYS),
         /** How many sessions of the primary work at a time: see {@link BusySessions}. */
         BUSY(BusySessions.METRIC);
 
@@ -59,13 +84,17 @@ sealed interface PostgresQuery {
 
         @Override
         public KindMetric metric(double lag) {
-            double own = this == UNREPLAYED || this == STANDBYS ? lag * threshold : threshold;
+            double own = this == UNREPLAYED || isStandbyLag() ? lag * threshold : threshold;
             return new KindMetric(measure, ask, own, pause, counts, null);
+        }
+
+        boolean isStandbyLag() {
+            return this == STANDBYS || this == STANDBYS_UNTIL_SKIPPED;
         }
 
         /** What it is called in the configuration, and as a metric. */
         String word() {
-            return name().toLowerCase(Locale.ROOT);
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 

@@ -73,8 +73,10 @@ final class PostgresServer extends SqlSession {
                     case Named.LAG -> number(place.isAurora() ? Aurora.LAG : OWN_LAG, askedNanos);
                     // The storage of Aurora replays the log for all.
                     case Named.UNREPLAYED -> number(place.isAurora() ? "select 0" : OWN_LAG, askedNanos);
+                    case PostgresQuery.StandbysOfOnlyHost _ ->
+                        throw new IllegalArgumentException("not a metric of a server");
                     case Named.BUSY -> busy(connection.query(BUSY), askedNanos);
-                    case Named.SLOTS, Named.ARCHIVER, Named.SNAPSHOT, Named.STANDBYS ->
+                    case Named.SLOTS, Named.ARCHIVER, Named.SNAPSHOT, Named.STANDBYS, Named.STANDBYS_UNTIL_SKIPPED ->
                         throw new IllegalArgumentException("it is told of each follower");
                 },
                 failure -> failure.reading(askedNanos));
@@ -95,8 +97,10 @@ final class PostgresServer extends SqlSession {
 
     @Override
     public Map<InstanceKey, Follower> followers(int metric, long askedNanos) throws ServerException {
-        Named named = (Named) queries.get(metric);
-        if (place.isAurora() && (named == Named.ARCHIVER || named == Named.STANDBYS)) {
+        if (!(queries.get(metric) instanceof Named named)) {
+            return Map.of(); // this primary is not the store's only host: see StandbysOfOnlyHost
+        }
+        if (place.isAurora() && (named == Named.ARCHIVER || named.isStandbyLag())) {
             // Its storage does that.
             return Map.of();
         }
@@ -106,7 +110,9 @@ final class PostgresServer extends SqlSession {
                     case SLOTS -> followers.slots(connection, askedNanos);
                     case ARCHIVER -> followers.archiver(connection, askedNanos);
                     case SNAPSHOT -> followers.snapshot(connection, askedNanos);
-                    case STANDBYS -> followers.standbys().ask(connection, askedNanos);
+                    case STANDBYS -> followers.standbys().ask(connection, askedNanos, Standbys.Lost.HOLDS_FOR_A_WHILE);
+                    case STANDBYS_UNTIL_SKIPPED ->
+                        followers.standbys().ask(connection, askedNanos, Standbys.Lost.HOLDS_UNTIL_SKIPPED);
                     case LAG, UNREPLAYED, BUSY -> throw new IllegalArgumentException(named + " is one of servers");
                 },
                 failure -> Map.of(

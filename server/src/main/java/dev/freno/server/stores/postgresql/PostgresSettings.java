@@ -76,7 +76,11 @@ record PostgresSettings(
 
         @Override
         public ServerSession connect(InstanceKey server) throws ServerException {
-            return new PostgresServer(login.connect(server), queries, this::followers, moments);
+            return new PostgresServer(
+                    login.connect(server),
+                    queries.stream().map(query -> query.on(server)).toList(),
+                    this::followers,
+                    moments);
         }
 
         @Override

@@ -13,23 +13,35 @@ import dev.freno.server.net.Table;
 import dev.freno.server.stores.probe.ServerSession.Follower;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the standbys of a primary are behind, by what the primary knows of them. So freno need not log in to them. A
- * standby that has lost its connection holds jobs for some minutes, and is then only reported.
+ * Measures the lag of standbys from {@code pg_stat_replication} on their primary, so that freno need not log in to them.
+ * It remembers standbys that have disconnected, because the view no longer lists them.
  *
  * <p>Thread-safe: after a failover another server is asked.
  */
 final class Standbys {
-    /** One that starts again is back within seconds. */
+    /** For how long a standby that has disconnected holds jobs. */
+    enum Lost {
+        /** For {@link #PATIENCE}. After that, the standby is only reported. */
+        HOLDS_FOR_A_WHILE,
+        HOLDS_UNTIL_SKIPPED
+    }
+
+    /** Long enough for a restart of a standby or its machine. */
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    /** For how long it is reported. */
+    /** For how long a standby that no longer holds jobs is reported. */
     private static final Duration MEMORY = Duration.ofDays(1);
 
     /**
@@ -37,10 +49,10 @@ final class Standbys {
      */
     private static final String STANDBYS = """
             select application_name, host(client_addr),
-              replay_lsn - '0/0', state is null, flush_lsn - '0/0'
+              replay_lsn - '0/0', state is null, flush_lsn - '0/0', pid, reply_time
             from pg_stat_replication
-            where state is null
-              or (replay_lsn is not null and pid in (select pid from pg_stat_activity where datid is null))
+            where (state is null or replay_lsn is not null)
+              and pid in (select pid from pg_stat_activity where datid is null)
             """;
 
     /** The name is the one that the server had while it was a standby. */
@@ -70,6 +82,7 @@ final class Standbys {
     private final Moments moments;
     private PositionClock clock = new PositionClock();
     private CommitsOnDisk commits = new CommitsOnDisk();
+    private final WalSenders senders = new WalSenders();
     private String history = "";
     /** The newest place where the log on disk ended with a record. */
     private long recordEnd;
@@ -83,6 +96,7 @@ final class Standbys {
     synchronized void succeed(Standbys before) {
         synchronized (before) {
             connectedNanos.putAll(before.connectedNanos);
+            senders.succeed(before.senders);
             // The store before the reload goes on until this one has been read.
             clock = before.clock.copy();
             history = before.history;
@@ -91,13 +105,13 @@ final class Standbys {
     }
 
     /** The lag of each standby in seconds. */
-    Map<InstanceKey, Follower> ask(SqlConnection primary, long askedNanos) throws SQLException {
+    Map<InstanceKey, Follower> ask(SqlConnection primary, long askedNanos, Lost lost) throws SQLException {
         // In this order: a standby cannot have replayed what the primary has not written.
         Table position = primary.query(POSITION);
-        return read(position, primary.query(STANDBYS), askedNanos);
+        return read(position, primary.query(STANDBYS), askedNanos, lost);
     }
 
-    synchronized Map<InstanceKey, Follower> read(Table position, Table standbys, long askedNanos) {
+    synchronized Map<InstanceKey, Follower> read(Table position, Table standbys, long askedNanos, Lost lost) {
         @Nullable Object[] primary = position.rows().getFirst();
         String latest = primary[0] + "/" + primary[1];
         if (!latest.equals(history)) {
@@ -105,7 +119,7 @@ final class Standbys {
             commits = new CommitsOnDisk();
             history = latest;
             recordEnd = 0;
-            connectedNanos.remove(name(primary[3], primary[4])); // it may have been a standby until now
+            forgetOne(name(primary[3], primary[4])); // the primary may have been a standby until now
         }
         long written = number(primary[2]);
         recordEnd = written % CommitsOnDisk.PAGE == 0 ? recordEnd : written;
@@ -117,6 +131,7 @@ final class Standbys {
                 askedNanos);
         clock.add(place(written), askedNanos, completeNanos);
         Map<InstanceKey, Follower> lags = new HashMap<>();
+        List<WalSenders.Sender> connected = new ArrayList<>();
         for (@Nullable Object[] standby : standbys.rows()) {
             if ("t".equals(standby[3])) {
                 String why = "the account may not see how far the standbys are behind: GRANT pg_monitor to it";
@@ -125,14 +140,39 @@ final class Standbys {
                         new Follower(new Failure(FailureKind.AUTH, why, askedNanos), false));
             }
             InstanceKey name = name(standby[0], standby[1]);
-            connectedNanos.put(name, askedNanos);
+            connected.add(new WalSenders.Sender(name, String.valueOf(standby[5]), String.valueOf(standby[6])));
             Reading lag = lag(place(applied(number(standby[2]), number(standby[4]), written)), askedNanos);
             // Several can have one name.
             lags.merge(name, new Follower(lag, false), (one, other) -> seconds(one) > seconds(other) ? one : other);
         }
-        connectedNanos.values().removeIf(last -> askedNanos - last > MEMORY.toNanos());
-        connectedNanos.forEach((name, last) -> lags.computeIfAbsent(name, gone -> lost(last, askedNanos)));
+        Set<InstanceKey> present = new HashSet<>();
+        senders.countStandbys(connected, askedNanos)
+                .forEach((name, count) ->
+                        LongStream.rangeClosed(1, count).forEach(number -> present.add(numbered(name, number))));
+        present.forEach(name -> connectedNanos.put(name, askedNanos));
+        if (lost == Lost.HOLDS_FOR_A_WHILE) {
+            connectedNanos.values().removeIf(last -> askedNanos - last > MEMORY.toNanos());
+        }
+        connectedNanos.forEach((name, lastNanos) -> {
+            if (!present.contains(name)) {
+                lags.put(name, disconnected(lastNanos, askedNanos, lost));
+            }
+        });
         return lags;
+    }
+
+    /** Tells standbys of one name apart when one is missing: {@code standby.db}, {@code standby.db.no2}, and so on. */
+    private static InstanceKey numbered(InstanceKey name, long number) {
+        return number == 1 ? name : new InstanceKey(name.host() + ".no" + number, InstanceKey.NO_PORT);
+    }
+
+    /** Expects one standby less under this name. */
+    private void forgetOne(InstanceKey name) {
+        long last = 1;
+        while (connectedNanos.containsKey(numbered(name, last + 1))) {
+            last++;
+        }
+        connectedNanos.remove(numbered(name, last));
     }
 
     /**
@@ -186,9 +226,13 @@ final class Standbys {
                         askedNanos);
     }
 
-    private Follower lost(long lastNanos, long askedNanos) {
+    private Follower disconnected(long lastNanos, long askedNanos, Lost lost) {
         double seconds = (askedNanos - lastNanos) / NANOS;
         String since = "has not been connected to the primary for " + Followers.time(seconds);
+        if (lost == Lost.HOLDS_UNTIL_SKIPPED) {
+            String why = since + ", and holds jobs until it is back or skipped";
+            return new Follower(new Failure(FailureKind.REPLICATION_BROKEN, why, askedNanos), false);
+        }
         if (seconds >= PATIENCE.toSeconds()) {
             return new Follower(
                     new Value(seconds, askedNanos, false, Note.of(since + ": its readers see old rows")), true);

@@ -21,13 +21,16 @@ class StandbysTest {
 
     private final Standbys standbys = new Standbys(() -> new Moment(START, 0));
 
+    private Standbys.Lost lost = Standbys.Lost.HOLDS_FOR_A_WHILE;
+
     /** Of the primary {@code db1}, with one standby. */
     private Map<InstanceKey, Follower> read(
             int second, String timeline, long written, String name, String address, long replayed) {
         return standbys.read(
                 primary(timeline, written, written, "1:1:"),
-                table(name, address, "" + replayed, "f", "" + replayed),
-                START + Duration.ofSeconds(second).toNanos());
+                table(name, address, "" + replayed, "f", "" + replayed, address, "1"),
+                START + Duration.ofSeconds(second).toNanos(),
+                lost);
     }
 
     private static Table primary(String timeline, long written, long logEnd, String transactions) {
@@ -38,8 +41,9 @@ class StandbysTest {
     private double lag(int millis, long written, long logEnd, String transactions, long replayed) {
         Map<InstanceKey, Follower> lags = standbys.read(
                 primary("1", written, logEnd, transactions),
-                table("db2", "10.0.0.2", "" + replayed, "f", "" + written),
-                START + Duration.ofMillis(millis).toNanos());
+                table("db2", "10.0.0.2", "" + replayed, "f", "" + written, "7", "1"),
+                START + Duration.ofMillis(millis).toNanos(),
+                lost);
         return ((Value) lags.get(standby("db2")).reading()).value();
     }
 
@@ -108,6 +112,44 @@ class StandbysTest {
                 .matches(gone -> !gone.isAbandoned() && gone.reading() instanceof Failure);
         assertThat(read(660, "1", 20, "db3", "10.0.0.3", 20).get(standby("db2")))
                 .matches(gone -> gone.isAbandoned() && gone.reading() instanceof Value);
+    }
+
+    @Test
+    void read_whenLostStandbysHoldUntilSkipped_stillFailsAfterDays() {
+        lost = Standbys.Lost.HOLDS_UNTIL_SKIPPED;
+        read(0, "1", 10, "db2", "10.0.0.2", 10);
+        assertThat(read(300_000, "1", 20, "db3", "10.0.0.3", 20).get(standby("db2")))
+                .matches(gone -> !gone.isAbandoned() && gone.reading() instanceof Failure);
+    }
+
+    /** Reads WAL senders of the name db, each given as its pid and its reply_time with a blank between them. */
+    private Map<InstanceKey, Follower> readSenders(int second, String... senders) {
+        List<@Nullable Object[]> rows = new ArrayList<>();
+        for (String sender : senders) {
+            String[] pidAndReply = sender.split(" ", 2);
+            rows.add(new Object[] {"db", "10.0.0.2", "10", "f", "10", pidAndReply[0], pidAndReply[1]});
+        }
+        return standbys.read(
+                primary("1", 10, 10, "1:1:"),
+                new Table(List.of(), rows, rows.size()),
+                START + Duration.ofSeconds(second).toNanos(),
+                lost);
+    }
+
+    /** The standby that remained hid the loss of the other one. */
+    @Test
+    void read_whenOneOfTwoStandbysWithOneNameDisconnects_missesIt() {
+        assertThat(readSenders(0, "7 a", "8 a")).containsOnlyKeys(standby("db"));
+        assertThat(readSenders(1, "8 a").get(standby("db.no2")).reading()).isInstanceOf(Failure.class);
+        assertThat(readSenders(2, "8 b", "9 a")).containsOnlyKeys(standby("db"));
+    }
+
+    @Test
+    void read_whenAStandbyReconnectsBeforeItsOldSenderEnds_missesNone() {
+        readSenders(0, "7 a");
+        readSenders(1, "7 a", "8 a");
+        readSenders(2, "7 a", "8 b");
+        assertThat(readSenders(3, "8 c")).containsOnlyKeys(standby("db"));
     }
 
     /** Jobs waited for the new primary as if it were a standby that was lost. */

@@ -152,6 +152,7 @@ final class GroupCommand extends CommandGroup {
             return switch (config.group()) {
                 case GroupSettings.Raft raft -> withRaft.on(raft) ? FINE : FAILED;
                 case GroupSettings.MySqlBackend backend -> withBackend.applyAsInt(config, backend);
+                case GroupSettings.InMemory _ -> throw new IllegalStateException("no file configures such a group");
             };
         } catch (GroupStartException | GroupChangeException e) {
             return failed(FAILED, String.valueOf(e.getMessage()));

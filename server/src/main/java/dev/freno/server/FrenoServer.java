@@ -1,5 +1,6 @@
 package dev.freno.server;
 
+import dev.freno.core.rules.Rules;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.Moments;
 import dev.freno.server.access.AccessControl;
@@ -15,6 +16,7 @@ import dev.freno.server.features.RunningFeatures;
 import dev.freno.server.group.Group;
 import dev.freno.server.group.GroupListener;
 import dev.freno.server.group.GroupStartException;
+import dev.freno.server.group.MemoryGroup;
 import dev.freno.server.group.mysql.MySqlGroup;
 import dev.freno.server.group.raft.RaftGroup;
 import dev.freno.server.http.HttpApi;
@@ -43,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,6 +68,7 @@ public final class FrenoServer implements AutoCloseable {
 
     private final StopOrder toStop = new StopOrder();
     private int port;
+    private Supplier<Rules> rules = () -> Rules.NONE;
     private @Nullable Function<ConfigReload.Files, ConfigReload> reload;
     private volatile @Nullable ConfigReload following;
 
@@ -111,6 +115,7 @@ public final class FrenoServer implements AutoCloseable {
         EventBus events = new EventBus(name, moments);
         GroupToStores groupToStores = new GroupToStores(events, moments);
         Group group = toStop.add("group", openGroup(config, groupToStores, moments, onFatal));
+        rules = group::rules;
 
         // The stores, their hosts, and who asks them.
         Dormancy dormant = dormancy.sharingHealth(sharesHealth(config));
@@ -247,6 +252,11 @@ public final class FrenoServer implements AutoCloseable {
         }
     }
 
+    /** The rules that are in force on this node. */
+    public Rules rules() {
+        return rules.get();
+    }
+
     public int port() {
         return port;
     }
@@ -266,6 +276,7 @@ public final class FrenoServer implements AutoCloseable {
         return switch (config.group()) {
             case GroupSettings.Raft raft ->
                 RaftGroup.open(raft, NodeAddresses.http(config, raft), listener, moments, onFatal);
+            case GroupSettings.InMemory _ -> MemoryGroup.open(NodeAddresses.name(config), listener, moments);
             case GroupSettings.MySqlBackend backend -> {
                 Path directory = config.stateDirectory();
                 if (directory != null && RaftGroup.isIn(directory)) {

@@ -26,6 +26,7 @@ final class NodeAddresses {
         return switch (config.group()) {
             case GroupSettings.Raft raft -> raft.bind();
             case GroupSettings.MySqlBackend backend -> serviceId(config);
+            case GroupSettings.InMemory _ -> hostName();
         };
     }
 

@@ -46,11 +46,31 @@ public final class ConfigLoader {
         sources.addAll(flags.sources(context));
 
         Section root = Section.root(sources, name, context);
-        NodeConfig config = NodeConfig.read(root, plugins);
+        NodeConfig config = NodeConfig.read(root, plugins, GroupSettings::read);
         root.warnOfUnknownKeys();
         return context.problems().isEmpty()
                 ? new ConfigResult.Loaded(config, context.warnings())
                 : new ConfigResult.Invalid(context.problems(), context.warnings());
+    }
+
+    /**
+     * Returns the configuration of a single node that reads no file and writes none. It has no stores yet, and all other
+     * keys have their defaults.
+     *
+     * @param host the address for HTTP
+     * @throws IllegalArgumentException naming the flag, if the port is not valid
+     */
+    public static NodeConfig inMemory(String host, int port, Plugins plugins) {
+        Context context = new Context(Map.of(), null, new ConfigKeys(plugins.features()));
+        List<Json> flags = List.of(
+                Overrides.flag(context, "--http-host", "ListenHost", host),
+                Overrides.flag(context, "--http-port", "ListenPort", port));
+        NodeConfig config = NodeConfig.read(
+                Section.root(flags, "configuration", context), plugins, (_, _) -> new GroupSettings.InMemory());
+        if (!context.problems().isEmpty()) {
+            throw new IllegalArgumentException(context.problems().getFirst().toString());
+        }
+        return config;
     }
 
     /**

@@ -63,6 +63,19 @@ public sealed interface GroupSettings {
         return secrets;
     }
 
+    /** A single node whose rules end with its process. No file configures this: see {@link ConfigLoader#inMemory}. */
+    record InMemory() implements GroupSettings {
+        @Override
+        public boolean forceLeadership() {
+            return false;
+        }
+
+        @Override
+        public List<GroupSecret> secrets() {
+            return List.of();
+        }
+    }
+
     /**
      * A group by raft.
      *

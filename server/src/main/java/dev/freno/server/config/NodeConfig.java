@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +49,12 @@ public record NodeConfig(
         untilRestart = Collections.unmodifiableMap(new LinkedHashMap<>(untilRestart));
     }
 
-    /** A whole configuration; with any problem it is of no use. */
-    static NodeConfig read(Section root, Plugins plugins) {
+    /**
+     * Reads a whole configuration. The result must not be used if a problem was reported.
+     *
+     * @param groupReader returns the settings of the node's group
+     */
+    static NodeConfig read(Section root, Plugins plugins, BiFunction<Section, Identity, GroupSettings> groupReader) {
         int port = root.integer("ListenPort");
         Identity identity = Identity.read(root);
         root.flag("EnableProfiling"); // without effect, but it has a type
@@ -61,7 +66,7 @@ public record NodeConfig(
                 AccessSettings.read(root),
                 new TrustedProxies(root.items("TrustedProxies", Network::parse)),
                 identity,
-                GroupSettings.read(root, identity),
+                groupReader.apply(root, identity),
                 StoreReader.readAll(root.section("Stores"), plugins),
                 new Following(
                         root.millis("StandbyProbeMillis"), root.choice("FollowerRequests", FollowerRequests.class)),
@@ -70,6 +75,26 @@ public record NodeConfig(
                 Duration.ofHours(root.integer("HistoryHours")),
                 plugins.read(feature -> feature.read(root)),
                 root.context().untilRestart());
+    }
+
+    /** Returns the same configuration with other stores, which must be ordered by key. */
+    public NodeConfig withStores(List<StoreConfig> others) {
+        return new NodeConfig(
+                listenPort,
+                httpAdvertise,
+                web,
+                browsers,
+                access,
+                proxies,
+                identity,
+                group,
+                others,
+                following,
+                defaultThrottleTtl,
+                stateDirectory,
+                keptPast,
+                features,
+                untilRestart);
     }
 
     /** The settings of a feature, by their type. */

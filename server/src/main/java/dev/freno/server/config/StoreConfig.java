@@ -55,6 +55,18 @@ public record StoreConfig(
         return Plugins.find(features, type);
     }
 
+    /** Returns the same store with hosts from another source. */
+    public StoreConfig withSource(SourceSettings other) {
+        return new StoreConfig(spec, kind, probe, other, ignoredHosts, httpCheck, signals, features);
+    }
+
+    /** Why freno cannot watch the replica that a host stands for; null for a host that freno connects to. */
+    public @Nullable String whyUnwatchable(InstanceKey host) {
+        return source instanceof SourceSettings.Static fixed
+                ? fixed.unwatchable().get(host)
+                : null;
+    }
+
     public boolean ignores(InstanceKey host) {
         String name = host.toString();
         return ignoredHosts.stream()

@@ -123,7 +123,9 @@ class PostgresIT {
     /** A store of only the primary would otherwise watch the standbys through it: see {@code ServeDatabaseIT}. */
     private static String storeIgnoringStandbys(String name, String primary) {
         return LocalNode.cluster(
-                name, "\"Metrics\": {\"archiver\": {\"ThrottleThreshold\": 30e6}, \"standbys\": {\"Watch\": true}}", primary);
+                name,
+                "\"Metrics\": {\"archiver\": {\"ThrottleThreshold\": 30e6}, \"standbys\": {\"Watch\": true}}",
+                primary);
     }
 
     private static String store(String name, String keys, String... hosts) {

@@ -34,6 +34,10 @@ public enum Cause {
             "The account lacks a right, or has it only by a role that is not active.",
             "Grant the right that the text names. For a role, run `set default role all to` the account, or,"
                     + " on MariaDB, `set default role ROLE for` it."),
+    UNWATCHABLE_REPLICA(
+            "`freno serve --database` cannot list a replica, find its address, or log in there.",
+            "Run the `GRANT`, or do what else the reason names. freno tries again within ten seconds. If jobs can do"
+                    + " without this replica: `freno skip-host`."),
     NO_SUCH_DATABASE("The server has no such database.", "Correct `Database`, or create it."),
     OFFLINE_MODE(
             "The server is in offline mode, in which only administrators can log in.",

@@ -6,7 +6,6 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A socket towards a database that bounds each answer: in time as a whole, which a driver's own timeout between two reads does
  * not, and in size.
  */
-public class BoundedSocket extends Socket {
+public class BoundedSocket extends DatabaseSocket {
     /**
      * Asked whenever a login has had no answer for the limit: whether to wait as long again. Without it, the login is over then.
      *

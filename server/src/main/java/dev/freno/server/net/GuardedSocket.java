@@ -2,9 +2,11 @@ package dev.freno.server.net;
 
 import dev.freno.core.time.Moments;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A socket towards a MySQL server. The driver would make room for what a packet says that it will have, so that lengths are read here
@@ -24,9 +26,10 @@ final class GuardedSocket extends BoundedSocket {
     private static final String IN_CLEAR = "mysql_clear_password";
 
     private final int maxBytes;
-    private final boolean isEncrypted;
     private final boolean mayTellPassword;
     private final StringBuilder greeting = new StringBuilder();
+    private boolean isEncrypted;
+    private @Nullable MySqlGreeting greetingForDriver;
     private int header;
     private int headerBytes;
     private int packetBytes;
@@ -41,6 +44,19 @@ final class GuardedSocket extends BoundedSocket {
         this.maxBytes = maxBytes;
         this.isEncrypted = isEncrypted;
         this.mayTellPassword = mayTellPassword;
+    }
+
+    /** Reads the greeting ahead of the driver, and returns whether the server offers TLS, which must then be used. */
+    boolean negotiateTls() throws IOException {
+        greetingForDriver = MySqlGreeting.read(super.getInputStream());
+        isEncrypted = greetingForDriver.offersTls();
+        return isEncrypted;
+    }
+
+    @Override
+    public InputStream getInputStream() throws IOException {
+        InputStream server = super.getInputStream();
+        return greetingForDriver == null ? server : greetingForDriver.followedBy(server);
     }
 
     @Override

@@ -6,16 +6,15 @@ import dev.freno.server.config.Secret;
 import dev.freno.server.config.Tls;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Properties;
-import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.Configuration;
 import org.mariadb.jdbc.Driver;
 import org.mariadb.jdbc.client.impl.StandardClient;
+import org.mariadb.jdbc.client.tls.MariaDbX509EphemeralTrustingManager;
 import org.mariadb.jdbc.client.util.ClosableLock;
 
 /**
@@ -45,7 +44,10 @@ public final class MySqlLogin {
     private final Duration limit;
     private final int maxAnswerBytes;
     private final Moments moments;
-    private final TrustManager trusted;
+    private final ServerLogins logins;
+
+    /** Whether the logins are those of a command, whose own session has already used the server's method. */
+    private final boolean allowsEveryMethod;
 
     /**
      * Who logs in, and how that is protected.
@@ -63,11 +65,25 @@ public final class MySqlLogin {
      * @throws IllegalArgumentException naming the file of the trusted authorities, if it cannot be used
      */
     public MySqlLogin(Account account, Duration limit, int maxAnswerBytes, Moments moments) {
+        this(account, null, limit, maxAnswerBytes, moments);
+    }
+
+    /** @param logins replace the user, the password and the TLS settings of the account; null to use the account's */
+    public MySqlLogin(
+            Account account, @Nullable ServerLogins logins, Duration limit, int maxAnswerBytes, Moments moments) {
         this.account = account;
         this.limit = limit;
         this.maxAnswerBytes = maxAnswerBytes;
         this.moments = moments;
-        this.trusted = VerifiedTls.trust(account.tls());
+        this.logins = logins == null ? sameForAllServers(account) : logins;
+        this.allowsEveryMethod = logins != null;
+    }
+
+    private static ServerLogins sameForAllServers(Account account) {
+        Tls tls = account.tls();
+        ServerLogin login = new ServerLogin(
+                account.user(), account.password(), null, tls.mode(), false, VerifiedTls.trust(tls), null);
+        return _ -> login;
     }
 
     /**
@@ -92,20 +108,23 @@ public final class MySqlLogin {
     }
 
     private MySqlConnection connect(InstanceKey host, boolean silently) throws IOException, SQLException {
-        Tls.Mode mode = account.tls().mode();
-        InetAddress address = HostNames.find(host.host());
-        GuardedSocket socket = new GuardedSocket(
-                moments, limit, maxAnswerBytes, mode != Tls.Mode.DISABLED, mode == Tls.Mode.VERIFY_FULL);
+        ServerLogin login = logins.loginFor(host);
+        // MariaDB 11.4 proves its self-signed certificate with the password's hash, so only after the login.
+        boolean isVerifiedFirst =
+                login.tls() == Tls.Mode.VERIFY_FULL && !(login.trust() instanceof MariaDbX509EphemeralTrustingManager);
+        GuardedSocket socket =
+                new GuardedSocket(moments, limit, maxAnswerBytes, login.tls() != Tls.Mode.DISABLED, isVerifiedFirst);
         try {
-            socket.connect(new InetSocketAddress(address, host.port()), millis());
+            socket.connect(login.resolve(host), millis());
             // A connection that is given up on is reset, so that neither side keeps the remains of it.
             socket.setSoLinger(true, 0);
-            Configuration options = options(host);
+            Tls.Mode mode = login.isTlsOptional() && !negotiateTls(socket) ? Tls.Mode.DISABLED : login.tls();
+            Configuration options = options(host, login, mode);
             Connection made = ScopedValue.where(DriverSockets.NEXT, socket)
-                    .where(VerifiedTls.TRUSTED, trusted)
+                    .where(ServerLogin.CURRENT, login)
                     .call(() -> open(options, silently));
             socket.loggedIn();
-            MySqlConnection connection = new MySqlConnection(made, socket, address);
+            MySqlConnection connection = new MySqlConnection(made, socket, socket.getInetAddress());
             if (!silently) {
                 limitStatements(connection);
             }
@@ -116,6 +135,15 @@ public final class MySqlLogin {
         } catch (RuntimeException garbled) {
             socket.close();
             throw new SQLException(new ConnectException(GuardedSocket.NO_SERVER + " (" + garbled.getMessage() + ")"));
+        }
+    }
+
+    /** Reports a failure as the driver would, if it had read the greeting: the server was reached. */
+    private static boolean negotiateTls(GuardedSocket socket) throws SQLException {
+        try {
+            return socket.negotiateTls();
+        } catch (IOException failure) {
+            throw new SQLException(failure.getMessage(), "08000", failure);
         }
     }
 
@@ -149,15 +177,16 @@ public final class MySqlLogin {
         return Math.toIntExact(Math.max(1, limit.toMillis()));
     }
 
-    private Configuration options(InstanceKey host) throws SQLException {
-        Tls tls = account.tls();
+    private Configuration options(InstanceKey host, ServerLogin login, Tls.Mode mode) throws SQLException {
         Properties options = new Properties();
-        options.setProperty("user", account.user());
-        options.setProperty("password", account.password().reveal());
+        options.setProperty("user", login.user());
+        options.setProperty("password", login.password().reveal());
         options.setProperty("socketFactory", DriverSockets.class.getName());
         options.setProperty("connectTimeout", Integer.toString(millis()));
         options.setProperty("socketTimeout", Integer.toString(millis()));
-        options.setProperty("restrictedAuth", METHODS + (tls.mode() == Tls.Mode.VERIFY_FULL ? METHODS_IN_CLEAR : ""));
+        options.setProperty(
+                "restrictedAuth",
+                METHODS + (allowsEveryMethod || mode == Tls.Mode.VERIFY_FULL ? METHODS_IN_CLEAR : ""));
         options.setProperty("allowPublicKeyRetrieval", "true");
         options.setProperty("allowLocalInfile", "false");
         options.setProperty("permitRedirect", "false");
@@ -173,7 +202,7 @@ public final class MySqlLogin {
         }
         options.setProperty(
                 "sslMode",
-                switch (tls.mode()) {
+                switch (mode) {
                     case DISABLED -> "disable";
                     case REQUIRED -> "trust";
                     case VERIFY_CA -> "verify-ca";

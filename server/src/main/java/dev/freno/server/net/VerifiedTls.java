@@ -24,9 +24,6 @@ import org.mariadb.jdbc.plugin.TlsSocketPlugin;
 public final class VerifiedTls implements TlsSocketPlugin {
     static final String TYPE = "freno";
 
-    /** Whom the connection trusts that is being made on this thread. */
-    static final ScopedValue<TrustManager> TRUSTED = ScopedValue.newInstance();
-
     /**
      * Whom connections of this kind trust.
      *
@@ -49,13 +46,13 @@ public final class VerifiedTls implements TlsSocketPlugin {
 
     @Override
     public TrustManager[] getTrustManager(Configuration options, ExceptionFactory errors, HostAddress host) {
-        return new TrustManager[] {TRUSTED.get()};
+        return new TrustManager[] {ServerLogin.CURRENT.get().trust()};
     }
 
-    /** Clients show no certificate. */
     @Override
     public KeyManager @Nullable [] getKeyManager(Configuration options, ExceptionFactory errors) {
-        return null;
+        KeyManager clientKey = ServerLogin.CURRENT.get().clientKey();
+        return clientKey == null ? null : new KeyManager[] {clientKey};
     }
 
     /** Called with the mode verify-full only. */

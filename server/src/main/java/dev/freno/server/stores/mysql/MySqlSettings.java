@@ -13,6 +13,7 @@ import dev.freno.server.stores.probe.BusySessions;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSession;
 import dev.freno.server.stores.probe.ServerSettings;
+import dev.freno.server.net.ServerLogins;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param primary the primary; null where the servers tell who that is
  * @param queries what is asked for each metric, in the order of the store's metrics
+ * @param logins replace the user, the password and the TLS settings; null if the configuration's apply
  */
 public record MySqlSettings(
         String user,
@@ -36,7 +38,8 @@ public record MySqlSettings(
         String collation,
         Tls tls,
         @Nullable InstanceKey primary,
-        List<MetricQuery> queries)
+        List<MetricQuery> queries,
+        @Nullable ServerLogins logins)
         implements ServerSettings {
     /** The largest answer that is taken: 170 channels or more. */
     static final int MAX_ANSWER_BYTES = 512 << 10;
@@ -51,6 +54,21 @@ public record MySqlSettings(
 
     public MySqlSettings {
         queries = List.copyOf(queries);
+    }
+
+    public MySqlSettings(
+            String user,
+            Secret password,
+            String collation,
+            Tls tls,
+            @Nullable InstanceKey primary,
+            List<MetricQuery> queries) {
+        this(user, password, collation, tls, primary, queries, null);
+    }
+
+    @Override
+    public MySqlSettings withLogins(ServerLogins replacement) {
+        return new MySqlSettings(user, password, collation, tls, primary, queries, replacement);
     }
 
     @Override
@@ -86,7 +104,11 @@ public record MySqlSettings(
     @Override
     public Connector connector(Duration deadline, Moments moments) {
         MySqlLogin login = new MySqlLogin(
-                new MySqlLogin.Account(user, password, SCHEMA, collation, tls), deadline, MAX_ANSWER_BYTES, moments);
+                new MySqlLogin.Account(user, password, SCHEMA, collation, tls),
+                logins,
+                deadline,
+                MAX_ANSWER_BYTES,
+                moments);
         return new Connecting(
                 login,
                 queries,

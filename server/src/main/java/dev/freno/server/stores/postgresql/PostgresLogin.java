@@ -10,12 +10,14 @@ import dev.freno.server.net.BoundedSocket;
 import dev.freno.server.net.DriverSockets;
 import dev.freno.server.net.HostNames;
 import dev.freno.server.net.MySqlFailure;
+import dev.freno.server.net.PostgresTls;
 import dev.freno.server.net.Retry;
+import dev.freno.server.net.ServerLogin;
+import dev.freno.server.net.ServerLogins;
 import dev.freno.server.net.SqlConnection;
 import dev.freno.server.stores.probe.ServerException;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
@@ -29,6 +31,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How to log in to the servers of one store, and what their errors mean. Immutable; thread-safe. Everything blocks, for
@@ -63,32 +66,62 @@ final class PostgresLogin {
     }
 
     SqlConnection connect(InstanceKey server) throws ServerException {
-        return connect(server, true);
+        ServerLogins logins = settings.logins();
+        if (logins == null) {
+            return connect(server, null, settings.tls().mode(), true);
+        }
+        try {
+            ServerLogin login = logins.loginFor(server);
+            return connect(server, login, login.tls(), true);
+        } catch (IOException unusableFile) {
+            throw new ServerException(FailureKind.AUTH, String.valueOf(unusableFile.getMessage()), Retry.LATER);
+        }
     }
 
-    private SqlConnection connect(InstanceKey server, boolean limitsStatements) throws ServerException {
-        BoundedSocket socket = new AnswerSocket(moments, limit, settings.tls().mode() != Tls.Mode.DISABLED);
+    /** @param login null for the configured user, password and TLS settings */
+    private SqlConnection connect(
+            InstanceKey server, @Nullable ServerLogin login, Tls.Mode tls, boolean limitsStatements)
+            throws ServerException {
+        BoundedSocket socket = new AnswerSocket(moments, limit, tls != Tls.Mode.DISABLED);
         try {
-            InetAddress address = HostNames.find(server.host());
-            socket.connect(new InetSocketAddress(address, server.port()), Math.toIntExact(limit.toMillis()));
+            socket.connect(
+                    login == null
+                            ? new InetSocketAddress(HostNames.find(server.host()), server.port())
+                            : login.resolve(server),
+                    Math.toIntExact(limit.toMillis()));
             // A connection that is given up on is reset, so that neither side keeps the remains of it.
             socket.setSoLinger(true, 0);
             String url = "jdbc:postgresql://" + server + "/"
                     + URLEncoder.encode(settings.database(), StandardCharsets.UTF_8);
-            Connection made = ScopedValue.where(DriverSockets.NEXT, socket)
-                    .call(() -> driver.connect(url, options(limitsStatements)));
+            Properties options = options(limitsStatements);
+            ScopedValue.Carrier forDriver = ScopedValue.where(DriverSockets.NEXT, socket);
+            if (login == null) {
+                addConfiguredLogin(options);
+            } else {
+                addLogin(options, login, tls);
+                forDriver = forDriver.where(ServerLogin.CURRENT, login);
+            }
+            Connection made = forDriver.call(() -> driver.connect(url, options));
             socket.loggedIn();
-            return new PostgresConnection(made, socket, address);
+            return new PostgresConnection(made, socket, socket.getInetAddress());
         } catch (IOException unreachable) {
             close(socket);
             throw ServerException.unreachable(unreachable);
         } catch (SQLException refused) {
             close(socket);
             if (limitsStatements && POOLER_STATES.contains(String.valueOf(refused.getSQLState()))) {
-                return connect(server, false);
+                return connect(server, login, tls, false);
+            }
+            if (login != null && login.isTlsOptional() && isRefusedWithTls(refused, tls)) {
+                return connect(server, login, Tls.Mode.DISABLED, limitsStatements);
             }
             throw failure(refused);
         }
+    }
+
+    /** With {@code sslmode=prefer}, libpq then tries without TLS, which a {@code hostnossl} line may allow. */
+    private static boolean isRefusedWithTls(SQLException refused, Tls.Mode tls) {
+        return tls != Tls.Mode.DISABLED && "28000".equals(refused.getSQLState());
     }
 
     /** Knows by the first byte whether it is PostgreSQL that answers. */
@@ -122,8 +155,6 @@ final class PostgresLogin {
 
     private Properties options(boolean limitsStatements) {
         Properties options = new Properties();
-        options.setProperty("user", settings.user());
-        options.setProperty("password", settings.password().reveal());
         options.setProperty("ApplicationName", "freno");
         options.setProperty("socketFactory", DriverSockets.class.getName());
         // Its value has no effect on BoundedSocket, but without one the driver would ignore that an answer is late, and
@@ -137,6 +168,27 @@ final class PostgresLogin {
         options.setProperty("preferQueryMode", "simple");
         // It is looked at before there is room for a row; the socket alone would come too late.
         options.setProperty("maxResultBuffer", Integer.toString(MAX_ANSWER_BYTES));
+        return options;
+    }
+
+    /** Allows every authentication method, such as LDAP: the command's own session has already used it. */
+    private static void addLogin(Properties options, ServerLogin login, Tls.Mode tls) {
+        options.setProperty("user", login.user());
+        options.setProperty("password", login.password().reveal());
+        options.setProperty("sslfactory", PostgresTls.class.getName());
+        options.setProperty(
+                "sslmode",
+                switch (tls) {
+                    case DISABLED -> "disable";
+                    case REQUIRED -> login.isTlsOptional() ? "prefer" : "require";
+                    case VERIFY_CA -> "verify-ca";
+                    case VERIFY_FULL -> "verify-full";
+                });
+    }
+
+    private void addConfiguredLogin(Properties options) {
+        options.setProperty("user", settings.user());
+        options.setProperty("password", settings.password().reveal());
         Tls tls = settings.tls();
         if (tls.mode() != Tls.Mode.VERIFY_FULL) {
             options.setProperty("requireAuth", "!password");
@@ -156,7 +208,6 @@ final class PostgresLogin {
                 }
             }
         }
-        return options;
     }
 
     /** What an error means for a reading. */

@@ -5,6 +5,7 @@ import dev.freno.core.time.Moments;
 import dev.freno.server.config.Secret;
 import dev.freno.server.config.StoreKind.KindMetric;
 import dev.freno.server.config.Tls;
+import dev.freno.server.net.ServerLogins;
 import dev.freno.server.stores.postgresql.PostgresQuery.Named;
 import dev.freno.server.stores.probe.ServerException;
 import dev.freno.server.stores.probe.ServerSession;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How the servers of a PostgreSQL store are asked.
@@ -21,6 +23,7 @@ import java.util.concurrent.ConcurrentMap;
  * @param slotBytes what a replication slot may keep where the server sets no limit
  * @param lag how many seconds a standby may be behind
  * @param queries what is asked for each metric, in the order of the store's metrics
+ * @param logins replace the user, the password and the TLS settings; null if the configuration's apply
  */
 record PostgresSettings(
         String user,
@@ -29,10 +32,27 @@ record PostgresSettings(
         Tls tls,
         double slotBytes,
         double lag,
-        List<PostgresQuery> queries)
+        List<PostgresQuery> queries,
+        @Nullable ServerLogins logins)
         implements ServerSettings {
     PostgresSettings {
         queries = List.copyOf(queries);
+    }
+
+    PostgresSettings(
+            String user,
+            Secret password,
+            String database,
+            Tls tls,
+            double slotBytes,
+            double lag,
+            List<PostgresQuery> queries) {
+        this(user, password, database, tls, slotBytes, lag, queries, null);
+    }
+
+    @Override
+    public PostgresSettings withLogins(ServerLogins replacement) {
+        return new PostgresSettings(user, password, database, tls, slotBytes, lag, queries, replacement);
     }
 
     @Override

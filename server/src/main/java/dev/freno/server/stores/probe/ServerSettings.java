@@ -6,6 +6,7 @@ import dev.freno.core.time.Moments;
 import dev.freno.server.config.StoreConfig;
 import dev.freno.server.config.StoreKind.KindSettings;
 import dev.freno.server.net.Retry;
+import dev.freno.server.net.ServerLogins;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,11 @@ public interface ServerSettings extends KindSettings {
      * @throws IllegalArgumentException naming the culprit, if a setting cannot be used
      */
     Connector connector(Duration deadline, Moments moments);
+
+    /** The same settings with logins that replace the configured user, password and TLS settings. */
+    default ServerSettings withLogins(ServerLogins logins) {
+        throw new UnsupportedOperationException("this kind of store has no logins");
+    }
 
     /** Those of a store, whatever its kind. */
     static ServerSettings of(StoreConfig store) {

@@ -1,0 +1,61 @@
+package dev.freno.server.net;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.Arrays;
+
+/**
+ * The first packet from a MySQL server, read before the driver reads it. {@code mysql} encrypts a session if this packet
+ * offers TLS ({@code ssl-mode=PREFERRED}). The driver has no such mode, so freno chooses the driver's mode per
+ * connection.
+ */
+public final class MySqlGreeting {
+    private static final int HEADER_BYTES = 4;
+    private static final int MAX_BYTES = 1024;
+    private static final int PROTOCOL_VERSION = 10;
+
+    /** After the server version come its terminator, the connection id, eight bytes of the nonce, and a filler. */
+    private static final int FROM_VERSION_TO_CAPABILITIES = 1 + 4 + 8 + 1;
+
+    /** {@code CLIENT_SSL} is 0x0800, and the capabilities are little-endian. */
+    private static final int CLIENT_SSL_IN_SECOND_BYTE = 0x08;
+
+    private final byte[] packet;
+    private final ByteArrayInputStream unread;
+
+    private MySqlGreeting(byte[] packet) {
+        this.packet = packet;
+        this.unread = new ByteArrayInputStream(packet);
+    }
+
+    /** Reads the packet. An error packet, or the answer of another program, is kept for the driver to report. */
+    public static MySqlGreeting read(InputStream server) throws IOException {
+        byte[] header = server.readNBytes(HEADER_BYTES);
+        int length = header.length < HEADER_BYTES
+                ? 0
+                : (header[0] & 0xff) | (header[1] & 0xff) << 8 | (header[2] & 0xff) << 16;
+        byte[] payload = server.readNBytes(length > MAX_BYTES ? 0 : length);
+        byte[] packet = Arrays.copyOf(header, header.length + payload.length);
+        System.arraycopy(payload, 0, packet, header.length, payload.length);
+        return new MySqlGreeting(packet);
+    }
+
+    public boolean offersTls() {
+        if (packet.length <= HEADER_BYTES || packet[HEADER_BYTES] != PROTOCOL_VERSION) {
+            return false;
+        }
+        int versionEnd = HEADER_BYTES + 1;
+        while (versionEnd < packet.length && packet[versionEnd] != 0) {
+            versionEnd++;
+        }
+        int secondByte = versionEnd + FROM_VERSION_TO_CAPABILITIES + 1;
+        return secondByte < packet.length && (packet[secondByte] & CLIENT_SSL_IN_SECOND_BYTE) != 0;
+    }
+
+    /** The stream for the driver: the greeting, unless the driver has read it already, and then the rest. */
+    public InputStream followedBy(InputStream rest) {
+        return unread.available() == 0 ? rest : new SequenceInputStream(unread, rest);
+    }
+}

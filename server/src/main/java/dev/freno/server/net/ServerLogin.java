@@ -1,0 +1,36 @@
+package dev.freno.server.net;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.Secret;
+import dev.freno.server.config.Tls;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that one connection to a database server needs for its login.
+ *
+ * @param address where to connect instead of the server's host and port, such as a Unix socket; null for nowhere else
+ * @param isTlsOptional whether the session is unencrypted, instead of refused, if the server does not offer TLS
+ * @param trust checks the server's certificate
+ * @param clientKey presents the client certificate; null if there is none
+ */
+public record ServerLogin(
+        String user,
+        Secret password,
+        @Nullable SocketAddress address,
+        Tls.Mode tls,
+        boolean isTlsOptional,
+        TrustManager trust,
+        @Nullable KeyManager clientKey) {
+    /** The login in progress on this thread. The drivers create their TLS plugins by name, without arguments. */
+    public static final ScopedValue<ServerLogin> CURRENT = ScopedValue.newInstance();
+
+    /** Where to connect for this server. Blocks while the host name is resolved. */
+    public SocketAddress resolve(InstanceKey server) throws UnknownHostException {
+        return address == null ? new InetSocketAddress(HostNames.find(server.host()), server.port()) : address;
+    }
+}

@@ -1,0 +1,17 @@
+package dev.freno.server.net;
+
+import dev.freno.core.store.InstanceKey;
+import java.io.IOException;
+
+/**
+ * Replaces {@code User}, {@code Password} and {@code TLS} of a store, so that a node logs in exactly as the command that
+ * started it with {@code --database}. Implementations are thread-safe, and equal if their logins are.
+ */
+public interface ServerLogins {
+    /**
+     * The login for the next connection to a server of the store. Can read files, but does not use the network.
+     *
+     * @throws IOException naming the file of a certificate or key that cannot be used
+     */
+    ServerLogin loginFor(InstanceKey server) throws IOException;
+}

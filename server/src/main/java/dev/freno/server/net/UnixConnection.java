@@ -1,0 +1,106 @@
+package dev.freno.server.net;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A connection over a Unix socket that behaves like a TCP {@link java.net.Socket}: reads have a timeout, and
+ * interrupting a platform thread does not close the connection. A blocking {@link SocketChannel} offers neither, so
+ * Ctrl-C would cut off a job in the middle of its commit.
+ *
+ * <p>One thread may read while another one writes. Any thread may close the connection.
+ */
+final class UnixConnection implements Closeable {
+    private final SocketChannel channel;
+    private final Selector readable;
+    private final Selector writable;
+
+    /** Connects. Fails at once, instead of blocking, if the server's queue of new connections is full. */
+    UnixConnection(UnixDomainSocketAddress address) throws IOException {
+        channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+        Selector first = null;
+        try {
+            channel.configureBlocking(false);
+            if (!channel.connect(address) && !channel.finishConnect()) {
+                throw new ConnectException("the server accepts no connection");
+            }
+            first = Selector.open();
+            readable = first;
+            writable = Selector.open();
+        } catch (IOException failure) {
+            channel.close();
+            if (first != null) {
+                first.close();
+            }
+            ConnectException named = new ConnectException("socket " + address.getPath() + ": " + failure.getMessage());
+            named.initCause(failure);
+            throw named;
+        }
+        channel.register(readable, SelectionKey.OP_READ);
+        channel.register(writable, SelectionKey.OP_WRITE);
+    }
+
+    /**
+     * Reads at least one byte, and returns how many, or -1 if the server has closed the connection.
+     *
+     * @param timeoutMillis 0 to wait without a limit
+     */
+    int read(ByteBuffer target, int timeoutMillis) throws IOException {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        int count;
+        while ((count = channel.read(target)) == 0 && target.hasRemaining()) {
+            long leftNanos = endNanos - System.nanoTime();
+            if (timeoutMillis > 0 && leftNanos <= 0) {
+                throw new SocketTimeoutException("Read timed out");
+            }
+            await(readable, timeoutMillis == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
+        }
+        return count;
+    }
+
+    /** Writes all bytes. */
+    void write(ByteBuffer source) throws IOException {
+        while (source.hasRemaining()) {
+            if (channel.write(source) == 0) {
+                await(writable, 0);
+            }
+        }
+    }
+
+    private void await(Selector selector, long timeoutMillis) throws IOException {
+        Thread thread = Thread.currentThread();
+        if (thread.isVirtual() && thread.isInterrupted()) {
+            close(); // as TCP sockets do on virtual threads
+            throw new SocketException("Closed by interrupt");
+        }
+        boolean wasInterrupted = Thread.interrupted(); // select returns at once while the flag is set
+        try {
+            selector.select(_ -> {}, timeoutMillis);
+        } catch (ClosedSelectorException closed) {
+            throw new SocketException("Socket closed", closed);
+        } finally {
+            if (wasInterrupted) {
+                thread.interrupt();
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (readable;
+                writable) {
+            channel.close();
+        }
+    }
+}

@@ -4,9 +4,9 @@ import dev.freno.cli.change.Change;
 import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.login.DatabaseFlags;
 import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.client.change.plan.Task;
-import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -92,7 +92,7 @@ final class ChangeCommand extends FrenoCommand {
 
     @Option(
             names = "--replica",
-            paramLabel = "HOST",
+            paramLabel = "[USER@]HOST",
             description =
                     "Watch this replica; repeat it for each (default: freno finds them, except in group replication).")
     private List<String> replicas = List.of();
@@ -165,7 +165,8 @@ final class ChangeCommand extends FrenoCommand {
         Change change;
         DatabaseUrl url;
         try {
-            url = database.url();
+            url = ReplicaFlag.addAccounts(database.url(), replicas);
+            ReplicaFlag.passwordWarning(replicas, url.kind()).ifPresent(this::tell);
             change = change(url);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
@@ -222,9 +223,7 @@ final class ChangeCommand extends FrenoCommand {
                 store == null ? "" : store.contains("/") ? store : kind.store() + "/" + store,
                 app,
                 maxLag,
-                replicas.stream()
-                        .map(host -> InstanceKey.parse(host, kind.port()))
-                        .toList(),
+                replicas.stream().map(host -> ReplicaFlag.server(host, kind)).toList(),
                 ignoreReplicas,
                 ignored,
                 maxBusy);

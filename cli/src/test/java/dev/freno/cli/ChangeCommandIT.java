@@ -118,7 +118,10 @@ class ChangeCommandIT {
         try (FrenoProcess job = start(List.of("--delete-from", "t", "--where", "old"))) {
             assertThat(job.awaitExit()).isEqualTo(1);
             assertThat(job.err())
-                    .contains("2 replicas, and 'job' may not ask which. Nothing was changed", "--ignore-replicas");
+                    .contains(
+                            "2 replicas, and 'job' may not ask which: GRANT ",
+                            "Nothing was changed",
+                            "--ignore-replicas");
         }
         assertThat(count("old")).isEqualTo(ROWS / 2);
     }

@@ -26,6 +26,12 @@ class ChangeCommandTest {
         assertThat(CommandNode.runWithoutServer(arguments).toString()).contains(message);
     }
 
+    @Test
+    void change_withALoginPath_saysWhatToUseInstead() {
+        assertThat(run(new String[] {"change", "--login-path=purge"}, "DELETE FROM t WHERE {chunk}"))
+                .contains("--login-path is not supported", "--defaults-file");
+    }
+
     private static String run(String[] options, String statement) {
         return CommandNode.runWithoutServer(
                         Stream.concat(Stream.of(options), Stream.of(statement)).toArray(String[]::new))

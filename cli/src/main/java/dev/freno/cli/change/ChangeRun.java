@@ -70,7 +70,7 @@ public final class ChangeRun {
         try {
             database = database.loggedIn();
         } catch (SQLException refused) {
-            throw database.explain(refused);
+            throw database.explain(refused, change.task().text());
         }
     }
 
@@ -108,7 +108,7 @@ public final class ChangeRun {
             }
             return job.run(service(guard.service()), guard.store(), () -> null);
         } catch (SQLException refused) {
-            throw database.explain(refused);
+            throw database.explain(refused, change.task().text());
         } catch (NotPermittedException | IllegalArgumentException | IllegalStateException wrong) {
             throw new IOException(wrong.getMessage(), wrong);
         } catch (InterruptedException stopped) {

@@ -2,6 +2,7 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.login.Right;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.postgresql.PostgresKind;
@@ -96,7 +97,8 @@ record Replicas(Set<String> connected, List<String> names, List<InstanceKey> log
         return standbys.stream()
                         .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())
                 ? missing("has " + counted(standbys.size()) + ", and '" + user
-                        + "' may not see how far behind they are: GRANT pg_monitor TO " + user)
+                        + "' may not see how far behind they are: GRANT pg_monitor TO "
+                        + Sql.text(primary, "SELECT quote_ident(current_user)"))
                 : watched(standbys.stream().map(Replicas::name).toList(), List.of());
     }
 
@@ -131,7 +133,8 @@ record Replicas(Set<String> connected, List<String> names, List<InstanceKey> log
                 throw refused;
             }
             return missing((count.isEmpty() ? "may have replicas" : "has " + counted(Integer.parseInt(count)))
-                    + ", and '" + database.url().user() + "' may not ask which");
+                    + ", and '" + database.url().user() + "' may not ask which: "
+                    + database.grant(primary, Right.LIST_REPLICAS));
         }
         return reached(database, primary, listed, ignored);
     }

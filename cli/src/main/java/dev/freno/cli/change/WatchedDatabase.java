@@ -2,10 +2,10 @@ package dev.freno.cli.change;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.login.Right;
 import dev.freno.cli.terminal.Words;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
-import dev.freno.core.reading.FailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.Features;
 import dev.freno.server.PrivateNode;
@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /** The database of a job, watched by a node in this process for as long as the job runs. */
 final class WatchedDatabase implements AutoCloseable {
     private static final String NAME = "main";
-    private static final String PASSWORD = "PASSWORD";
 
     /** Of a server that has no replicas to protect, how many sessions may work at a time. */
     private static final int BUSY = 40;
@@ -53,8 +52,7 @@ final class WatchedDatabase implements AutoCloseable {
             Replicas replicas = Replicas.of(database, connection, guard);
             if (guard.maxBusy() != null && !database.seesSessions(connection)) {
                 throw new IOException("'" + database.url().user() + "' may not see how many sessions are at work, which"
-                        + " --max-busy needs: grant it "
-                        + (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL ? "pg_monitor" : "PROCESS"));
+                        + " --max-busy needs: " + database.grant(connection, Right.SEE_SESSIONS));
             }
             if (!replicas.missing().isEmpty()) {
                 throw new IOException(database.url().server().host() + " " + replicas.missing() + """
@@ -76,15 +74,19 @@ final class WatchedDatabase implements AutoCloseable {
     }
 
     /** A job whose account may not read how far the servers are would be held forever. */
-    private static void requirePositions(Database database, List<InstanceKey> replicas) throws IOException {
+    private static void requirePositions(Database database, List<InstanceKey> replicas)
+            throws IOException, SQLException {
         if (replicas.isEmpty() || database.url().kind() != DatabaseUrl.Kind.MYSQL) {
             return;
         }
         for (InstanceKey server : Stream.concat(Stream.of(database.url().server()), replicas.stream())
                 .toList()) {
             if (!database.seesPosition(server)) {
-                throw new IOException("'" + database.url().user() + "' may not read how far " + server
-                        + " is. Without GTIDs, that needs a right: grant REPLICATION CLIENT. Nothing was changed");
+                try (Connection connection = database.connect(server)) {
+                    throw new IOException("'" + database.url().user() + "' may not read how far " + server
+                            + " is. Without GTIDs, that needs a right: "
+                            + database.grant(connection, Right.READ_POSITION) + ". Nothing was changed");
+                }
             }
         }
     }
@@ -116,15 +118,15 @@ final class WatchedDatabase implements AutoCloseable {
         this.store = url.kind().store() + "/" + NAME;
         CompletableFuture<String> refusal = new CompletableFuture<>();
         this.node = PrivateNode.start(
-                ConfigLoader.stores(
-                        configuration(url, guard, replicas.logins(), database.isEncrypted(replicas.logins())),
-                        Map.of(PASSWORD, url.password()),
-                        Features.PLUGINS),
+                ConfigLoader.stores(configuration(url, guard, replicas.logins()), Map.of(), Features.PLUGINS).stream()
+                        .map(database::withLogins)
+                        .toList(),
                 event -> {
-                    if (event instanceof Event.HostFails fails && isRefusal(fails.failure(), url.options())) {
+                    if (event instanceof Event.HostFails fails
+                            && fails.failure().isRefusal()) {
                         refusal.complete(fails.host()
                                 + " refuses the login of the watcher in this process, but not that of the job: "
-                                + fails.detail() + unlike(url.options()));
+                                + fails.detail());
                     }
                     warn(event, warnings);
                 });
@@ -146,19 +148,6 @@ final class WatchedDatabase implements AutoCloseable {
         return refusal.getNow("");
     }
 
-    /** PostgreSQL's driver reports a wrong name in a certificate like a broken connection. */
-    private static boolean isRefusal(FailureKind failure, Map<String, String> options) {
-        return failure.isRefusal()
-                || (failure == FailureKind.QUERY && !unlike(options).isEmpty());
-    }
-
-    /** What the job's login has, and that of a node does not. */
-    private static String unlike(Map<String, String> options) {
-        return options.containsKey("sslcert") || options.containsKey("keyStore")
-                ? ". The watcher has no client certificate: let the account log in without one"
-                : "";
-    }
-
     /**
      * The disk of the primary can fill up while the job runs on. And only a server's own words name the right that an
      * account lacks.
@@ -174,25 +163,13 @@ final class WatchedDatabase implements AutoCloseable {
     }
 
     /** The value of {@code Stores} in a configuration. */
-    private static String configuration(
-            DatabaseUrl url, Change.Guard guard, List<InstanceKey> replicas, boolean encrypted) {
+    private static String configuration(DatabaseUrl url, Change.Guard guard, List<InstanceKey> replicas) {
         boolean isMySql = url.kind() == DatabaseUrl.Kind.MYSQL;
         boolean hasReplicas = !replicas.isEmpty();
         JsonWriter json = JsonWriter.object()
                 .openObject(url.kind().section)
                 .put("User", url.user())
-                .put("Password", "${" + PASSWORD + "}")
                 .put("ThrottleThreshold", guard.maxLagSeconds());
-        String mode = tlsMode(url.options(), encrypted);
-        if (!mode.isEmpty()) {
-            json.openObject("TLS").put("Mode", mode);
-            String authorities =
-                    url.options().getOrDefault("sslrootcert", url.options().getOrDefault("serverSslCert", ""));
-            if (mode.startsWith("verify") && !authorities.isEmpty()) {
-                json.put("CA", authorities);
-            }
-            json.closeObject();
-        }
         json.openObject("Clusters").openObject(NAME);
         if (isMySql) {
             json.put("Primary", url.server().toString()); // it can replicate from another primary
@@ -232,19 +209,6 @@ final class WatchedDatabase implements AutoCloseable {
 
     private static List<String> withFirst(String first, List<String> others) {
         return Stream.concat(Stream.of(first), others.stream()).toList();
-    }
-
-    /**
-     * As a driver's option says it, in the words of the configuration; empty for a connection that is not encrypted for
-     * certain.
-     */
-    private static String tlsMode(Map<String, String> options, boolean encrypted) {
-        return switch (options.getOrDefault("sslmode", options.getOrDefault("sslMode", ""))) {
-            case "require", "trust" -> "required";
-            case "verify-ca" -> "verify-ca";
-            case "verify-full" -> "verify-full";
-            default -> encrypted ? "required" : "";
-        };
     }
 
     /**

@@ -1,215 +1,197 @@
 package dev.freno.cli.login;
 
+import dev.freno.cli.login.DatabaseUrl.Kind;
 import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.Secret;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.config.Tls;
+import dev.freno.server.net.ServerLogin;
+import dev.freno.server.net.ServerLogins;
+import dev.freno.server.net.SqlConnection;
+import dev.freno.server.stores.probe.ServerSettings;
 import java.io.Console;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Properties;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.mariadb.jdbc.client.tls.MariaDbX509TrustingManager;
 
 /**
- * Connects to the servers of a job's database with the job's account. Immutable.
+ * The login to a database: opens sessions on the primary and on its replicas, and gives a node the same logins.
+ * Immutable.
  *
- * @param url with the account
+ * @param url complete, with the account
  */
-public record Database(DatabaseUrl url) {
-    /** MySQL's PREFERRED, which its driver does not have: encrypted if the server can do that. */
+public record Database(DatabaseUrl url) implements ServerLogins {
+    /** The TLS mode that encrypts if the server offers TLS: MySQL's {@code PREFERRED}, and libpq's {@code prefer}. */
     public static final String PREFER = "prefer";
 
-    private static final Duration CONNECT = Duration.ofSeconds(5);
-
-    /** The driver asks for this mode at its login, in which some names of columns mean functions. */
-    private static final String WITHOUT_IGNORE_SPACE =
-            "SET sql_mode = IF(@@global.sql_mode LIKE '%IGNORE_SPACE%', @@sql_mode, REPLACE(@@sql_mode, 'IGNORE_SPACE', ''))";
-
-    /** In the message of PostgreSQL's driver, which cannot read other styles than ISO. */
-    private static final Pattern OTHER_DATE_STYLE = Pattern.compile("(SQL|Postgres|German), (?<order>DMY|MDY|YMD)");
-
-    private static final int UNKNOWN_STATEMENT_IN_MYSQL = 1064;
     public static final int MISSING_RIGHT_IN_MYSQL = 1227;
 
-    /** Shows the name of the group whose members replicate from each other. */
+    /** Shows the name of the server's group, if the server uses group replication. */
     public static final String GROUP = "SHOW VARIABLES LIKE 'group_replication_group_name'";
 
-    /** What PostgreSQL's driver reports if the server wants a password and there is none. */
-    private static final String NO_PASSWORD = "08004";
+    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final int UNKNOWN_STATEMENT_IN_MYSQL = 1064;
 
     static {
-        // The driver logs each statement at DEBUG. It reads this when its first class is loaded.
+        // The driver logs each statement at DEBUG. It reads this property when its first class is loaded.
         System.setProperty("mariadb.logging.disable", "true");
     }
 
     /**
-     * A session as the database's own program would have it. On PostgreSQL, nothing may be set on it that outlives a
-     * transaction: behind a pooler, others get it next.
+     * Opens a session on the primary, with the settings that {@code psql} or {@code mysql} would get. On PostgreSQL,
+     * callers must set nothing that outlives a transaction: behind a pooler, another client gets the session next.
      */
     public Connection connect() throws SQLException {
         return connect(url.server());
     }
 
-    /** Another server with the same account. */
+    /** Opens a session on any server. A server other than the primary gets the account for replicas, if there is one. */
     public Connection connect(InstanceKey server) throws SQLException {
-        return connect(server, url.options());
+        return open(url.forServer(server));
     }
 
-    private Connection connect(InstanceKey server, Map<String, String> more) throws SQLException {
-        Properties options = new Properties();
-        options.setProperty("user", url.user());
-        options.setProperty("password", url.password());
-        boolean isMySql = url.kind() == DatabaseUrl.Kind.MYSQL;
-        options.setProperty("connectTimeout", Long.toString(isMySql ? CONNECT.toMillis() : CONNECT.toSeconds()));
-        if (isMySql) {
-            options.setProperty("allowPublicKeyRetrieval", "true");
-            options.setProperty("connectionAttributes", "program_name:freno change");
-            options.setProperty("jdbcCompliantTruncation", "false"); // else the driver adds a mode to sql_mode
-        } else {
-            options.setProperty("ApplicationName", "freno change");
-            options.setProperty(
-                    "prepareThreshold", "0"); // a pooler does not know statements that another connection has prepared
-            OwnSession.use(options);
-        }
-        more.forEach(options::setProperty);
-        String name = isMySql ? url.database() : URLEncoder.encode(url.database(), StandardCharsets.UTF_8);
-        Connection connection;
+    private static Connection open(DatabaseUrl server) throws SQLException {
         try {
-            connection =
-                    DriverManager.getConnection("jdbc:" + url.kind().driver + "://" + server + "/" + name, options);
-        } catch (SQLException refused) {
-            Matcher style = OTHER_DATE_STYLE.matcher(String.valueOf(refused.getMessage()));
-            if (!style.find()) {
-                throw refused;
-            }
-            throw new SQLException(
-                    "DateStyle is '" + style.group() + "' for '" + url.user()
-                            + "', and freno can only write dates in the style ISO. If that is right for this job, set PGDATESTYLE='ISO, "
-                            + style.group("order") + "'",
-                    refused);
+            loginAt(server); // the drivers would hide which file is unusable
+        } catch (IOException unusableFile) {
+            throw new SQLException(unusableFile.getMessage(), unusableFile);
         }
-        if (isMySql) {
-            try {
-                Sql.execute(connection, WITHOUT_IGNORE_SPACE);
-            } catch (SQLException refused) {
-                connection.close();
-                throw refused;
-            }
-        }
-        return connection;
+        return server.kind() == Kind.MYSQL ? MySqlSessions.open(server) : PostgresSessions.open(server);
     }
 
-    /** Whether the server refuses the account or its password. */
+    @Override
+    public ServerLogin loginFor(InstanceKey server) throws IOException {
+        try {
+            return loginAt(url.forServer(server));
+        } catch (IllegalArgumentException unusablePasswordFile) {
+            throw new IOException(unusablePasswordFile.getMessage(), unusablePasswordFile);
+        }
+    }
+
+    private static ServerLogin loginAt(DatabaseUrl server) throws IOException {
+        boolean isPlain = server.tlsMode() == Tls.Mode.DISABLED;
+        TlsFiles files = TlsFiles.of(server);
+        return new ServerLogin(
+                server.user(),
+                new Secret(server.password()),
+                RoutedSocket.target(server),
+                server.tlsMode(),
+                server.isTlsOptional(),
+                isPlain ? new MariaDbX509TrustingManager() : files.trust(),
+                isPlain ? null : files.clientKey());
+    }
+
+    /** The store with this database's logins in place of its {@code User}, {@code Password} and {@code TLS}. */
+    public StoreConfig withLogins(StoreConfig store) {
+        return new StoreConfig(
+                store.spec(),
+                ServerSettings.of(store).withLogins(this),
+                store.probe(),
+                store.source(),
+                store.ignoredHosts(),
+                store.httpCheck(),
+                store.signals(),
+                store.features());
+    }
+
+    /**
+     * The {@code TLS} section for a configuration file. A configuration has no optional TLS, so this method connects
+     * to find out whether the primary offers TLS over TCP.
+     */
+    public Tls tls() {
+        DatabaseUrl byTcp = url.forServer(url.server()).withRoute(DatabaseUrl.Route.TCP);
+        if (!byTcp.isTlsOptional()) {
+            Tls.Mode mode = byTcp.tlsMode();
+            return new Tls(mode, mode.looksAtCertificates() ? TlsFiles.of(byTcp).authorities() : null);
+        }
+        try {
+            open(url.kind() == Kind.MYSQL ? byTcp.with("sslMode", "trust") : byTcp.with("sslmode", "require"))
+                    .close();
+            return new Tls(Tls.Mode.REQUIRED, null);
+        } catch (SQLException failure) {
+            // An account that only has the socket is refused after the handshake, which shows that TLS works.
+            return url.socket() != null && isLogin(failure) ? new Tls(Tls.Mode.REQUIRED, null) : Tls.DISABLED;
+        }
+    }
+
+    /** One sentence for each part of this login that a configuration file cannot express. */
+    public List<String> notConfigurable() {
+        DatabaseUrl primary = url.forServer(url.server());
+        List<String> gaps = new ArrayList<>();
+        if (primary.socket() != null) {
+            gaps.add("A configuration cannot name the socket " + primary.socket()
+                    + ": the node needs an account that logs in by TCP.");
+        }
+        if (primary.tlsMode() != Tls.Mode.DISABLED && TlsFiles.of(primary).hasClientCertificate()) {
+            gaps.add("A configuration cannot name a client certificate: the node needs an account with a password.");
+        }
+        if (!url.replicaLogins().isEmpty()) {
+            gaps.add("A configuration has one account for all servers of a store: create it on the replicas, too.");
+        }
+        return gaps;
+    }
+
+    /** Whether the server has refused the account or its password. */
     public static boolean isLogin(SQLException failure) {
         return String.valueOf(failure.getSQLState()).startsWith("28");
     }
 
     /**
-     * Logs in to find out whether the account is right, and which of several servers is the primary. If the server
-     * wants a password and none was found, it asks for one in the terminal.
+     * Logs in to check the account, and to find the one server and route that the address means. Asks in the terminal
+     * for a password, or for the passphrase of a key, that is needed and was not found.
      */
     @SuppressWarnings("SystemConsoleNull") // there is none outside of a terminal: the check only knows JDK 22 to 24
     public Database loggedIn() throws SQLException {
         try {
-            return reached();
+            return new Database(ServerSearch.find(url));
         } catch (SQLException refused) {
-            Console console = System.console();
-            boolean wantsPassword = isLogin(refused) || NO_PASSWORD.equals(refused.getSQLState());
-            if (!wantsPassword || !url.password().isEmpty() || console == null || !console.isTerminal()) {
+            boolean wantsPassphrase = SqlConnection.cause(refused, ClientCertificate.PassphraseNeeded.class) != null;
+            boolean wantsPassword = url.password().isEmpty() && LoginErrors.wantsPassword(refused);
+            Console console = wantsPassphrase || wantsPassword ? System.console() : null;
+            if (console == null || !console.isTerminal()) {
                 throw refused;
             }
-            char[] password = console.readPassword("Password of %s at %s: ", url.user(), url.server());
-            if (password == null || password.length == 0) {
+            char[] secret = wantsPassphrase
+                    ? console.readPassword("Passphrase of the client certificate's key: ")
+                    : console.readPassword("Password of %s at %s: ", url.user(), url.server());
+            if (secret == null || secret.length == 0) {
                 throw refused;
             }
-            return new Database(url.with("password", new String(password))).reached();
+            String setting = wantsPassphrase ? TlsFiles.passphraseSetting(url.kind()) : "password";
+            return new Database(url.with(setting, new String(secret))).loggedIn();
         }
     }
 
-    /** Turns an error of the server into a message for the user. */
-    public IOException explain(SQLException refused) {
-        return new IOException(
-                url.server().host() + ": " + SqlFailure.of(refused).message()
-                        + (isLogin(refused)
-                                ? "\nThe password comes from " + url.kind().passwordPlaces()
-                                : ""),
-                refused);
+    /** Turns an error into a message for the user, with the way out if freno can tell it. Can connect for that. */
+    public IOException explain(SQLException failure) {
+        return explain(failure, List.of());
     }
 
-    private Database reached() throws SQLException {
-        Database standby = null;
-        SQLException first = null;
-        for (InstanceKey server : url.servers()) {
-            for (DatabaseUrl one : waysTo(server)) {
-                Database database = new Database(one);
-                try (Connection connection = database.connect()) {
-                    if (url.servers().size() == 1
-                            || Sql.text(connection, "SELECT pg_is_in_recovery()")
-                                    .equals("f")) {
-                        return database;
-                    }
-                    standby = database;
-                } catch (SQLException refused) {
-                    first = first == null ? refused : first;
-                }
-            }
-        }
-        if (standby == null) {
-            throw Objects.requireNonNull(first);
-        }
-        return standby;
+    /** The same for a job, whose statements show which privileges a {@code GRANT} has to include. */
+    public IOException explain(SQLException failure, List<String> statements) {
+        return new IOException(LoginErrors.explain(url, failure, statements), failure);
     }
 
-    /** MySQL's driver cannot find out itself whether a session has to be encrypted. */
-    private List<DatabaseUrl> waysTo(InstanceKey server) {
-        DatabaseUrl its = url.at(server);
-        String mode = url.setting("sslMode");
-        if (url.kind() == DatabaseUrl.Kind.POSTGRESQL || !(mode.isEmpty() || mode.equals(PREFER))) {
-            return List.of(its);
-        }
-        List<DatabaseUrl> ways = List.of(its.with("sslMode", "disable"), its.with("sslMode", "trust"));
-        return mode.isEmpty() ? ways : ways.reversed();
+    /** The statement that gives a right to the account of this session, such as {@code GRANT pg_monitor TO job}. */
+    public String grant(Connection connection, Right right) throws SQLException {
+        return new Grants(connection, url, List.of()).forRight(right);
     }
 
     /**
-     * Whether all these servers encrypt sessions, and may accept no others. PostgreSQL's driver makes use of that if
-     * nothing else is said.
-     */
-    public boolean isEncrypted(List<InstanceKey> replicas) {
-        if (url.kind() != DatabaseUrl.Kind.POSTGRESQL
-                || !List.of("", "allow", PREFER).contains(url.setting("sslmode"))) {
-            return false;
-        }
-        return Stream.concat(Stream.of(url.server()), replicas.stream()).allMatch(this::encrypts);
-    }
-
-    private boolean encrypts(InstanceKey server) {
-        try {
-            connect(server, Map.of("sslmode", "require")).close();
-            return true;
-        } catch (SQLException failure) {
-            return !NO_PASSWORD.equals(failure.getSQLState()); // which is also the state of a server without encryption
-        }
-    }
-
-    /**
-     * Where the job works, for example: shop on db1:5433, schema sales (PostgreSQL 17.5). The usual port and schema are
-     * left out.
+     * Where the job works, for example: shop on db1:5433, schema sales (PostgreSQL 17.5). The default port and schema
+     * are left out.
      */
     public String title(Connection connection) throws SQLException {
         InstanceKey server = url.server();
-        String schema =
-                url.kind() == DatabaseUrl.Kind.POSTGRESQL ? Sql.text(connection, "SELECT current_schema()") : "";
+        String schema = url.kind() == Kind.POSTGRESQL ? Sql.text(connection, "SELECT current_schema()") : "";
         DatabaseMetaData product = connection.getMetaData();
         return url.database() + " on "
                 + (server.port() == url.kind().port() ? server.host() : server)
@@ -218,20 +200,32 @@ public record Database(DatabaseUrl url) {
                 + product.getDatabaseMinorVersion() + ")";
     }
 
-    /** Why a job may see too few rows of a table, as a sentence; empty if PostgreSQL shows it all. */
+    /**
+     * A sentence if row level security can hide rows of a table from the job; empty otherwise.
+     *
+     * @param table as the job's SQL names it; empty if the name is not known
+     */
     public String hiddenRows(Connection connection, String table) throws SQLException {
-        if (url.kind() == DatabaseUrl.Kind.MYSQL) {
+        if (url.kind() == Kind.MYSQL || table.isEmpty()) {
             return "";
         }
-        String user = Sql.text(connection, "SELECT current_user WHERE row_security_active(to_regclass(?))", table);
-        return user.isEmpty()
-                ? ""
-                : "Row level security applies to '" + user + "', so it may hide rows of " + table + ".";
+        try {
+            String user = Sql.text(connection, "SELECT current_user WHERE row_security_active(to_regclass(?))", table);
+            return user.isEmpty()
+                    ? ""
+                    : "Row level security applies to '" + user + "', so it may hide rows of " + table + ".";
+        } catch (SQLException failure) {
+            // Before PostgreSQL 16, to_regclass fails on a text that is no name. A hint must not fail a finished job.
+            if (String.valueOf(failure.getSQLState()).matches("42602|42601|0A000")) {
+                return "";
+            }
+            throw failure;
+        }
     }
 
-    /** Whether the account may count the sessions that are at work. */
+    /** Whether the account may count the active sessions of other accounts. */
     public boolean seesSessions(Connection connection) throws SQLException {
-        if (url.kind() == DatabaseUrl.Kind.POSTGRESQL) {
+        if (url.kind() == Kind.POSTGRESQL) {
             return "t".equals(Sql.text(connection, "SELECT pg_has_role('pg_read_all_stats', 'usage')"));
         }
         try {
@@ -243,8 +237,8 @@ public record Database(DatabaseUrl url) {
     }
 
     /**
-     * Whether the account may read how far this server is. Without GTIDs, MySQL wants a right for that. One that does
-     * not answer may allow it.
+     * Whether the account may read the replication position of a server. Without GTIDs, MySQL demands a privilege for
+     * that. True for a server that is unreachable.
      */
     public boolean seesPosition(InstanceKey server) {
         try (Connection connection = connect(server)) {
@@ -260,7 +254,7 @@ public record Database(DatabaseUrl url) {
         return connection.getMetaData().getDatabaseProductName().equals("MariaDB");
     }
 
-    /** The value of what {@code SHOW … LIKE} finds; empty if there is nothing. */
+    /** The value in the first row of a {@code SHOW … LIKE}; empty if there is no row. */
     public static String value(Connection connection, String show) throws SQLException {
         return Sql.rows(connection, show).stream()
                 .map(row -> row.getOrDefault("value", ""))
@@ -268,15 +262,16 @@ public record Database(DatabaseUrl url) {
                 .orElse("");
     }
 
-    /** The answer to a statement that older servers know by another name. */
-    public static List<Map<String, String>> rows(Connection connection, String sql, String before) throws SQLException {
+    /** The rows of a statement, or of its older spelling if the server does not have the new one. */
+    public static List<Map<String, String>> rows(Connection connection, String sql, String olderSql)
+            throws SQLException {
         try {
             return Sql.rows(connection, sql);
         } catch (SQLException refused) {
             if (refused.getErrorCode() != UNKNOWN_STATEMENT_IN_MYSQL) {
                 throw refused;
             }
-            return Sql.rows(connection, before);
+            return Sql.rows(connection, olderSql);
         }
     }
 }

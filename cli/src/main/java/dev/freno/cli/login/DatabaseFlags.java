@@ -1,8 +1,9 @@
 package dev.freno.cli.login;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The flags of every command that logs in to a database as {@code psql} or {@code mysql} would. */
@@ -10,12 +11,24 @@ public final class DatabaseFlags {
     @Option(
             names = "--database",
             paramLabel = "URL",
-            description = "For example mysql://job@db1/shop or postgresql://job@db1/shop (default: $DATABASE_URL).")
-    private String database = "";
+            arity = "0..1",
+            description = "For example shop, mysql://job@db1/shop or postgresql://job@db1/shop"
+                    + " (default: $DATABASE_URL, or the PG… variables).")
+    private @Nullable String database;
 
-    /** Whether the command line names a database. The environment alone does not count. */
+    @Option(
+            names = "--defaults-file",
+            paramLabel = "FILE",
+            description = "Read the login for MySQL or MariaDB from this option file instead of ~/.my.cnf.")
+    private @Nullable String defaultsFile;
+
+    /** Not supported. The flag exists so that its users get advice instead of "Unknown option". */
+    @Option(names = "--login-path", hidden = true)
+    private @Nullable String loginPath;
+
+    /** Whether the command line has one of these flags. The environment alone does not count. */
     public boolean isGiven() {
-        return !database.isEmpty();
+        return database != null || defaultsFile != null || loginPath != null;
     }
 
     /**
@@ -24,19 +37,14 @@ public final class DatabaseFlags {
      * @throws IllegalArgumentException if the flags, a variable or a file cannot be used
      */
     public DatabaseUrl url() {
-        String text = database.isEmpty() ? System.getenv().getOrDefault("DATABASE_URL", "") : database;
-        if (text.isEmpty()) {
-            throw new IllegalArgumentException("--database is missing, such as --database postgresql://job@db1/shop");
+        if (loginPath != null) {
+            throw new IllegalArgumentException("--login-path is not supported: freno does not read ~/.mylogin.cnf."
+                    + " Write host, user and password under [client] into a file that only you can read, and pass"
+                    + " that file with --defaults-file");
         }
-        DatabaseUrl url = DatabaseUrl.parse(text);
-        if (!database.isEmpty() && !url.password().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "everybody on this machine can see a password in a command line. Put the address into"
-                            + " DATABASE_URL, or the password into "
-                            + url.kind().passwordPlaces());
-        }
-        return new Login(System.getenv(), Path.of(System.getProperty("user.home")), System.getProperty("user.name"))
-                .complete(url);
+        Login login = Login.ofThisProcess();
+        return (defaultsFile == null ? login : login.withDefaultsFile(defaultsFile))
+                .find(database == null ? "" : database);
     }
 
     /**
@@ -46,7 +54,20 @@ public final class DatabaseFlags {
      * @throws IOException with a message for the user, if the server is unreachable or refuses the login
      */
     public Database logIn() throws IOException {
-        Database unchecked = new Database(url());
+        return logIn(url());
+    }
+
+    /**
+     * As {@link #logIn()}, for a command that only watches: on MySQL, the account needs no right on the database.
+     *
+     * @param replicas the values of {@code --replica}, which can name accounts
+     */
+    public Database logInToMonitor(List<String> replicas) throws IOException {
+        return logIn(ReplicaFlag.addAccounts(url().forMonitoring(), replicas));
+    }
+
+    private static Database logIn(DatabaseUrl url) throws IOException {
+        Database unchecked = new Database(url);
         try {
             return unchecked.loggedIn();
         } catch (SQLException refused) {

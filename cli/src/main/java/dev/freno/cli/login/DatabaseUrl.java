@@ -1,43 +1,40 @@
 package dev.freno.cli.login;
 
 import dev.freno.core.store.InstanceKey;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
+import dev.freno.server.config.Tls;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a database is, as people write it: {@code postgresql://job@db1/shop}. It consists of settings, as the
- * database's own programs know them. What the address lacks comes from the environment and from files: see
- * {@link Login}.
+ * Where a database is and how to log in, for example {@code postgresql://job@db1/shop}. {@link Login} adds the settings
+ * that the user's text lacks. Immutable.
  *
- * <p>Immutable.
- *
- * @param settings {@code host}, {@code port}, {@code dbname}, {@code user}, {@code password} and {@code passfile}, and
- *     options of the driver by its names for them
+ * @param settings those in {@link DriverOptions#OWN}, and options of the JDBC driver under the driver's names
+ * @param route whether to connect by TCP, or by the setting {@code socket}
+ * @param replicaLogins settings that differ on replicas, by {@code host:port} or {@link #ALL_REPLICAS}
  */
-public record DatabaseUrl(Kind kind, Map<String, String> settings) {
-    private static final Pattern URL =
-            Pattern.compile("(jdbc:)?(?<kind>\\w+)(\\+\\w+)?://((?<user>[^:@/]*)(:(?<password>[^@/]*))?@)?"
-                    + "(?<hosts>[^/?]*)(/(?<database>[^?]*))?(\\?(?<options>.*))?");
-    private static final Pattern HOST = Pattern.compile("(?<host>\\[[^]]+]|[^:\\[]*)(:(?<port>\\d{0,5}))?");
+public record DatabaseUrl(
+        Kind kind, Map<String, String> settings, Route route, Map<String, Map<String, String>> replicaLogins) {
+    static final String ALL_REPLICAS = "*";
 
-    private static final Pattern OPTION = Pattern.compile("(?<name>[^&=]+)(=(?<value>[^&]*))?");
+    /** The setting that {@link #forMonitoring} adds. */
+    static final String MONITORING = "monitoring";
 
-    /** What kind of server it is. */
+    private static final String LOCALHOST = "localhost";
+
+    /** The kind of server. MariaDB counts as MySQL. */
     public enum Kind {
         MYSQL("mysql", "MySQL", "mariadb", 3306, "MYSQL_PWD or ~/.my.cnf"),
         POSTGRESQL("postgresql", "PostgreSQL", "postgresql", 5432, "PGPASSWORD or ~/.pgpass");
 
         private final String store;
-        /** The section of the configuration that has them. */
+        /** The section under {@code Stores} in a configuration. */
         public final String section;
 
         final String driver;
@@ -52,145 +49,246 @@ public record DatabaseUrl(Kind kind, Map<String, String> settings) {
             this.passwordPlaces = passwordPlaces;
         }
 
-        /** What its stores are called in checks. */
+        /** The store type in the URL of a check. */
         public String store() {
             return store;
         }
 
-        /** Of servers that are named without one. */
+        /** The default port. */
         public int port() {
             return port;
         }
 
-        /** Where passwords are looked for, in words. */
+        /** Where freno looks for a password, for messages. */
         public String passwordPlaces() {
             return passwordPlaces;
         }
     }
 
-    /**
-     * Reads an address.
-     *
-     * @throws IllegalArgumentException saying what is wrong, without the address: a password can be anywhere in a wrong
-     *     one
-     */
-    public static DatabaseUrl parse(String text) {
-        Matcher url = URL.matcher(text.strip());
-        if (!url.matches()) {
-            throw new IllegalArgumentException("this is no address such as postgresql://job@db1/shop");
-        }
-        Kind kind =
-                switch (url.group("kind")) {
-                    case "mysql", "mysql2", "mariadb" -> Kind.MYSQL;
-                    case "postgresql", "postgres", "postgis" -> Kind.POSTGRESQL;
-                    default ->
-                        throw new IllegalArgumentException("'" + url.group("kind")
-                                + "' is no database that freno knows: write mysql://, mariadb:// or postgresql://");
-                };
-        List<String> hosts = new ArrayList<>();
-        List<String> ports = new ArrayList<>();
-        for (String one : url.group("hosts").split(",", -1)) {
-            Matcher host = HOST.matcher(one);
-            if (!host.matches()) {
-                throw new IllegalArgumentException("this is no address such as postgresql://job@db1/shop");
-            }
-            hosts.add(decoded(host.group("host")).replaceAll("[\\[\\]]", ""));
-            ports.add(host.group("port") == null ? "" : host.group("port"));
-        }
-        Map<String, String> given = new LinkedHashMap<>();
-        Matcher options = OPTION.matcher(url.group("options") == null ? "" : url.group("options"));
-        while (options.find()) {
-            String name = options.group("name");
-            DriverOptions.put(given, kind, name, decoded(options.group("value")), name + " in the address");
-        }
-        // As with libpq, an option counts more than the part in front of it.
-        DatabaseUrl address = new DatabaseUrl(kind, given)
-                .or("host", String.join(",", hosts))
-                .or("port", ports.stream().allMatch(String::isEmpty) ? "" : String.join(",", ports))
-                .or("dbname", decoded(url.group("database")))
-                .or("user", decoded(url.group("user")))
-                .or("password", decoded(url.group("password")));
-        address.servers();
-        return address;
-    }
-
-    private static String decoded(@Nullable String text) {
-        try {
-            return text == null ? "" : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            // Its message would show a part of the password.
-            throw new IllegalArgumentException("write % as %25 in the address of the database");
-        }
+    /** How to reach the server. After the first login, only {@link #TCP} and {@link #SOCKET} remain. */
+    public enum Route {
+        TCP,
+        SOCKET,
+        /** A URL without a host means the socket for psql and mysql, but TCP for many applications. */
+        SOCKET_THEN_TCP,
+        /** For MySQL's {@code localhost:PORT}. The socket counts only if its server has that port. */
+        TCP_THEN_SOCKET
     }
 
     public DatabaseUrl {
         settings = Map.copyOf(settings);
+        replicaLogins = Map.copyOf(replicaLogins);
     }
 
-    /** The same with this setting, unless it has it already. */
+    /**
+     * Parses a URL, or libpq's {@code host=… dbname=…}.
+     *
+     * @throws IllegalArgumentException saying what is wrong, without quoting the text
+     */
+    public static DatabaseUrl parse(String text) {
+        return AddressParser.parse(text.strip());
+    }
+
+    /** The address of {@code psql NAME} or {@code mysql NAME}. These never fall back from the socket to TCP. */
+    static DatabaseUrl named(Kind kind, String database) {
+        return new DatabaseUrl(kind, Map.of(), Route.SOCKET, Map.of()).or("dbname", database);
+    }
+
+    /** Adds a setting, unless this address has that setting already. */
     DatabaseUrl or(String setting, String value) {
         return value.isEmpty() || !setting(setting).isEmpty() ? this : with(setting, value);
     }
 
-    /** The same with another value. */
+    /** Replaces a setting. */
     public DatabaseUrl with(String setting, String value) {
-        Map<String, String> all = new LinkedHashMap<>(settings);
-        all.put(setting, value);
-        return new DatabaseUrl(kind, all);
+        Map<String, String> changed = new HashMap<>(settings);
+        changed.put(setting, value);
+        return withSettings(changed);
     }
 
-    /** Empty if it is not known. */
+    /** For sessions that only watch. On MySQL, they select no database, on which such an account often has no right. */
+    DatabaseUrl forMonitoring() {
+        return with(MONITORING, "true");
+    }
+
+    boolean isForMonitoring() {
+        return !setting(MONITORING).isEmpty();
+    }
+
+    /** The name under which the server lists the sessions. */
+    String programName() {
+        return isForMonitoring() ? "freno" : "freno change";
+    }
+
+    DatabaseUrl withSettings(Map<String, String> replacement) {
+        return new DatabaseUrl(kind, replacement, route, replicaLogins);
+    }
+
+    DatabaseUrl withRoute(Route replacement) {
+        return new DatabaseUrl(kind, settings, replacement, replicaLogins);
+    }
+
+    DatabaseUrl withReplicaLogin(String replica, Map<String, String> login) {
+        if (login.isEmpty()) {
+            return this;
+        }
+        Map<String, Map<String, String>> changed = new HashMap<>(replicaLogins);
+        changed.put(replica, Map.copyOf(login));
+        return new DatabaseUrl(kind, settings, route, changed);
+    }
+
+    /** Empty if the setting is missing. */
     String setting(String name) {
         return settings.getOrDefault(name, "");
     }
 
-    /** The first one, if there are several. */
+    /** Throws an {@link IllegalArgumentException} for a host, port or TLS mode that no connection could use. */
+    void requireValid() {
+        servers();
+        tlsMode();
+    }
+
+    /** The first server, if there are several. A server behind a Unix socket is called {@code localhost}. */
     public InstanceKey server() {
         return servers().getFirst();
     }
 
-    /** Of these, the job writes to the one that is the primary. */
+    /** The servers of an address such as {@code db1,db2}. The job writes to the primary among them. */
     List<InstanceKey> servers() {
         String[] hosts = setting("host").split(",", -1);
-        String[] ports = setting("port").split(",", -1);
+        boolean isOnePort = !setting("port").contains(",");
         List<InstanceKey> servers = new ArrayList<>();
         for (int i = 0; i < hosts.length; i++) {
-            if (hosts[i].startsWith("/") || hosts[i].startsWith("@")) {
-                throw new IllegalArgumentException(
-                        "freno connects over TCP, and not over the socket " + hosts[i] + ": write localhost instead");
+            if (hosts[i].startsWith("@")) {
+                throw new IllegalArgumentException("freno cannot connect to the abstract socket " + hosts[i]
+                        + ": use a socket in a directory, or TCP");
             }
-            String port = ports.length == 1 ? ports[0] : i < ports.length ? ports[i] : "";
+            String port = listed("port", isOnePort ? 0 : i);
+            if (!port.matches("\\d{0,5}")) {
+                throw new IllegalArgumentException("the port of the database is not a number");
+            }
             servers.add(new InstanceKey(
-                    hosts[i].isEmpty() ? "localhost" : hosts[i],
-                    port.matches("\\d{1,5}") ? Integer.parseInt(port) : kind.port));
+                    hosts[i].isEmpty() || hosts[i].startsWith("/") ? LOCALHOST : hosts[i],
+                    port.matches("0*") ? kind.port : Integer.parseInt(port)));
         }
         return servers;
     }
 
-    /** The same at one of its {@link #servers}. */
-    DatabaseUrl at(InstanceKey server) {
+    /** One element of a setting with commas; empty if the list is shorter. */
+    private String listed(String setting, int index) {
+        String[] elements = setting(setting).split(",", -1);
+        return index < elements.length ? elements[index].strip() : "";
+    }
+
+    /** One address for each of the {@link #servers}, with that server's socket and its password from the file. */
+    List<DatabaseUrl> perServer() {
+        List<InstanceKey> servers = servers();
+        List<DatabaseUrl> addresses = new ArrayList<>();
+        for (int i = 0; i < servers.size(); i++) {
+            InstanceKey server = servers.get(i);
+            DatabaseUrl address = at(server).with("hostaddr", listed("hostaddr", i));
+            String host = listed("host", i);
+            if (kind == Kind.POSTGRESQL && host.startsWith("/")) {
+                address = address.with(
+                                "socket", postgresSocket(host, server.port()).toString())
+                        .withRoute(Route.SOCKET);
+            }
+            addresses.add(address.withPasswordFromFile());
+        }
+        return addresses;
+    }
+
+    static Path postgresSocket(String directory, int port) {
+        return Path.of(directory, ".s.PGSQL." + port);
+    }
+
+    private DatabaseUrl at(InstanceKey server) {
         return with("host", server.host()).with("port", Integer.toString(server.port()));
+    }
+
+    /** Keeps the present password if the file has no line for this server: standbys have the roles of the primary. */
+    private DatabaseUrl withPasswordFromFile() {
+        String file = setting("passfile");
+        String password = file.isEmpty() ? "" : PasswordFile.find(Path.of(file), this);
+        return password.isEmpty() ? this : with("password", password);
+    }
+
+    /** The address of the primary, or of another server with the login for replicas. Other servers are reached by TCP. */
+    DatabaseUrl forServer(InstanceKey server) {
+        if (server.equals(server())) {
+            return perServer().getFirst();
+        }
+        Map<String, String> login = new HashMap<>(replicaLogins.getOrDefault(ALL_REPLICAS, Map.of()));
+        login.putAll(replicaLogins.getOrDefault(server.toString(), Map.of()));
+        DatabaseUrl replica = at(server).with("hostaddr", "").withRoute(Route.TCP);
+        for (Map.Entry<String, String> setting : login.entrySet()) {
+            replica = replica.with(setting.getKey(), setting.getValue());
+        }
+        return login.containsKey("password") ? replica : replica.withPasswordFromFile();
+    }
+
+    /** The Unix socket to try first; null for TCP. */
+    @Nullable Path socket() {
+        return route == Route.SOCKET || route == Route.SOCKET_THEN_TCP
+                ? setting("socket").isEmpty() ? null : Path.of(setting("socket"))
+                : null;
+    }
+
+    /** The least protection of a session with one server. See also {@link #isTlsOptional}. */
+    Tls.Mode tlsMode() {
+        Tls.Mode mode =
+                switch (tlsSetting()) {
+                    case "disable" -> Tls.Mode.DISABLED;
+                    case "allow", "prefer", "require", "trust" -> Tls.Mode.REQUIRED;
+                    case "verify-ca" -> Tls.Mode.VERIFY_CA;
+                    case "verify-full" -> Tls.Mode.VERIFY_FULL;
+                    default ->
+                        throw new IllegalArgumentException("'" + tlsSetting() + "' is no TLS mode. Use "
+                                + (kind == Kind.MYSQL
+                                        ? "DISABLED, PREFERRED, REQUIRED, VERIFY_CA or VERIFY_IDENTITY"
+                                        : "disable, allow, prefer, require, verify-ca or verify-full"));
+                };
+        if (socket() == null || mode == Tls.Mode.DISABLED) {
+            return mode;
+        }
+        // File permissions protect a socket. PostgreSQL has no TLS there; MySQL accounts can REQUIRE SSL even there.
+        return kind == Kind.POSTGRESQL ? Tls.Mode.DISABLED : Tls.Mode.REQUIRED;
+    }
+
+    /** Whether the session is unencrypted, instead of refused, if the server does not offer TLS. */
+    boolean isTlsOptional() {
+        return tlsMode() == Tls.Mode.REQUIRED
+                && (socket() != null || tlsSetting().matches("allow|prefer"));
+    }
+
+    /** Without a mode, both programs prefer TLS, and {@code mysql} checks the certificate if it has an authority. */
+    private String tlsSetting() {
+        String mode = setting(kind == Kind.MYSQL ? "sslMode" : "sslmode");
+        if (mode.isEmpty()) {
+            return kind == Kind.MYSQL && TlsFiles.hasAuthority(settings) ? "verify-ca" : Database.PREFER;
+        }
+        return mode.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public String database() {
         return setting("dbname");
     }
 
-    /** Empty if it is not named. */
+    /** Empty if the address names no user. */
     public String user() {
         return setting("user");
     }
 
-    /** Empty if it is not known. */
+    /** Empty if the address has no password. */
     public String password() {
         return setting("password");
     }
 
-    /** Those of the driver, such as {@code sslmode}. */
+    /** The options for the JDBC driver, such as {@code sslmode}. */
     public Map<String, String> options() {
-        return settings.entrySet().stream()
-                .filter(setting -> !DriverOptions.OWN.contains(setting.getKey()))
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, other) -> one, TreeMap::new));
+        Map<String, String> options = new TreeMap<>(settings);
+        options.keySet().removeAll(DriverOptions.OWN);
+        return options;
     }
 
     /** Without the password. */

@@ -6,18 +6,27 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the options of addresses, variables and files mean for the driver. One that freno cannot honour is an error:
- * without it, the job could change another table than its author thinks.
+ * Translates the options of addresses, variables and files into settings of a {@link DatabaseUrl}. An option that freno
+ * cannot honour is an error: without that option, the job could change another table than its author expects.
  */
 final class DriverOptions {
-    /** These are no options of the driver. */
-    static final Set<String> OWN = Set.of("host", "port", "dbname", "user", "password", "passfile", "service");
+    private static final Set<String> OWN_FOR_POSTGRESQL =
+            words("host hostaddr port dbname user password passfile service");
+
+    private static final Set<String> OWN_FOR_MYSQL =
+            words("host port socket protocol dbname user password sslcapath mysqlcert mysqlkey mysqlkeypassword");
+
+    /** The settings that freno evaluates itself, instead of passing them to the driver. */
+    static final Set<String> OWN = Stream.of(OWN_FOR_POSTGRESQL, OWN_FOR_MYSQL, Set.of(DatabaseUrl.MONITORING))
+            .flatMap(Set::stream)
+            .collect(Collectors.toUnmodifiableSet());
 
     /**
-     * They change nothing for a job: they are about pools, idle connections, or the values of a programming language.
+     * Options without an effect on a job: for pools, idle connections, or the types of a programming language.
      */
     private static final Set<String> WITHOUT_EFFECT = words("""
             adapter autoreconnect characterencoding charset clientencoding connectionlimit connmaxage encoding
@@ -25,13 +34,13 @@ final class DriverOptions {
             maxconnections minconnections pgbouncer pool poolsize pooltimeout preparedstatements reconnect serverversion
             servertimezone sslcompression sslsni statementcachesize tcpusertimeout useunicode zerodatetimebehavior""");
 
-    /** The driver has them, but they lead to another server, or freno sets them itself. */
+    /** Options of the driver that would lead to another server, or that freno sets itself. */
     private static final Set<String> REFUSED = words("""
-            connectexecutor gssencmode localsocket pghost pgport pgdbname pipe replication socketfactory
-            socketfactoryarg sslfactory sslfactoryarg targetservertype""");
+            connectexecutor gssencmode pghost pgport pgdbname pipe replication socketfactory
+            socketfactoryarg sslfactory sslfactoryarg targetservertype tlssockettype""");
 
     /**
-     * What asks for no more than freno does anyway: it writes to the primary, and does not use Kerberos for encryption.
+     * Values that freno fulfils anyway: it writes to the primary, and does not encrypt with Kerberos.
      */
     private static final Set<String> FULFILLED = Set.of(
             "targetsessionattrs=any",
@@ -41,37 +50,32 @@ final class DriverOptions {
             "gssencmode=prefer",
             "gssencmode=disable");
 
-    /** Where the driver has another word than everybody else. */
-    private static final Map<String, String> POSTGRESQL_WORDS = Map.of(
-            "appname",
-            "applicationname",
-            "database",
-            "dbname",
-            "schema",
-            "currentschema",
-            "searchpath",
-            "currentschema",
-            "krbsrvname",
-            "kerberosservername",
-            "ssl",
-            "sslmode");
+    /** The driver's or freno's own name for options that other programs call differently. */
+    private static final Map<String, String> POSTGRESQL_NAMES = Map.ofEntries(
+            Map.entry("appname", "applicationname"),
+            Map.entry("database", "dbname"),
+            Map.entry("schema", "currentschema"),
+            Map.entry("searchpath", "currentschema"),
+            Map.entry("krbsrvname", "kerberosservername"),
+            Map.entry("ssl", "sslmode"));
 
-    private static final Map<String, String> MYSQL_WORDS = Map.of(
-            "database",
-            "dbname",
-            "initcommand",
-            "initsql",
-            "sslca",
-            "serversslcert",
-            "usessl",
-            "sslmode",
-            "ssl",
-            "sslmode");
+    private static final Map<String, String> MYSQL_NAMES = Map.ofEntries(
+            Map.entry("database", "dbname"),
+            Map.entry("initcommand", "initsql"),
+            Map.entry("localsocket", "socket"),
+            Map.entry("socketpath", "socket"),
+            Map.entry("unixsocket", "socket"),
+            Map.entry("sslca", "serversslcert"),
+            Map.entry("sslcert", "mysqlcert"),
+            Map.entry("sslkey", "mysqlkey"),
+            Map.entry("sslpassphrase", "mysqlkeypassword"),
+            Map.entry("usessl", "sslmode"),
+            Map.entry("ssl", "sslmode"));
 
     private static final Map<String, String> POSTGRESQL_SSL =
             Map.of("true", "verify-full", "", "verify-full", "false", "prefer");
 
-    /** What MySQL's own programs, and older drivers, call the modes of the driver. */
+    /** The driver's TLS modes by the names that {@code mysql} and older drivers use. */
     private static final Map<String, String> SSL_MODES = Map.of(
             "DISABLED", "disable",
             "PREFERRED", Database.PREFER,
@@ -80,6 +84,7 @@ final class DriverOptions {
             "VERIFY_IDENTITY", "verify-full",
             "FALSE", "disable",
             "TRUE", "verify-full",
+            "0", "disable",
             "1", "trust",
             "", "trust");
 
@@ -90,20 +95,20 @@ final class DriverOptions {
     }
 
     /**
-     * Adds an option, unless it is there.
+     * Adds an option, unless the settings have it already.
      *
-     * @param option as the database's own programs or those of other languages write it
-     * @param source names it in a message
-     * @throws IllegalArgumentException if it would have no effect
+     * @param option its name in {@code psql}, {@code mysql}, or the driver of any language
+     * @param source where the option comes from, for a message
+     * @throws IllegalArgumentException if freno cannot honour the option
      */
     static void put(Map<String, String> settings, DatabaseUrl.Kind kind, String option, String value, String source) {
         boolean isMySql = kind == DatabaseUrl.Kind.MYSQL;
         String written = option.toLowerCase(Locale.ROOT).replaceAll("[-_]", "");
-        String word = (isMySql ? MYSQL_WORDS : POSTGRESQL_WORDS).getOrDefault(written, written);
+        String word = (isMySql ? MYSQL_NAMES : POSTGRESQL_NAMES).getOrDefault(written, written);
         if (WITHOUT_EFFECT.contains(word) || FULFILLED.contains(word + "=" + value)) {
             return;
         }
-        String name = OWN.contains(word) ? word : ofTheDriver(kind, word);
+        String name = (isMySql ? OWN_FOR_MYSQL : OWN_FOR_POSTGRESQL).contains(word) ? word : driverOption(kind, word);
         if (name.isEmpty() || REFUSED.contains(word)) {
             throw new IllegalArgumentException(
                     "freno cannot do what " + source + " asks for. If the job does not need it, leave it out");
@@ -115,12 +120,14 @@ final class DriverOptions {
                     case "ssl", "sslmode", "usessl" ->
                         (isMySql ? SSL_MODES : POSTGRESQL_SSL)
                                 .getOrDefault(isMySql ? value.toUpperCase(Locale.ROOT) : value, value);
+                    // connect_timeout is in seconds everywhere, but MariaDB's connectTimeout is in milliseconds.
+                    case "connecttimeout" -> isMySql && option.matches(".*[-_].*") ? value + "000" : value;
                     default -> value;
                 });
     }
 
-    /** The same word as the driver writes it; empty if it does not know it. */
-    private static String ofTheDriver(DatabaseUrl.Kind kind, String word) {
+    /** The option in the driver's letter case; empty if the driver has no such option. */
+    private static String driverOption(DatabaseUrl.Kind kind, String word) {
         String url = "jdbc:" + kind.driver + "://localhost/";
         try {
             return Stream.of(DriverManager.getDriver(url).getPropertyInfo(url, new Properties()))

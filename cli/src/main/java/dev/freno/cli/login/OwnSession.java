@@ -1,6 +1,7 @@
 package dev.freno.cli.login;
 
 import dev.freno.server.net.DriverSockets;
+import dev.freno.server.net.PostgresTls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,32 +10,31 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
+import java.security.GeneralSecurityException;
 import java.util.Properties;
 import java.util.Set;
 import javax.net.ssl.HandshakeCompletedListener;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
-import org.postgresql.ssl.LibPQFactory;
 
 /**
- * Sockets for PostgreSQL's driver, with which a session has the time zone and the style of dates that {@code psql} has.
- * The driver sends those of this machine with its login, and they would hide the settings of the role, the database and
- * the server. Only the server knows these, so its own programs do not send any.
+ * Sockets for PostgreSQL's driver that give a session the {@code TimeZone} and {@code DateStyle} that {@code psql} gets.
+ * The driver puts this machine's values into its startup message, where they would override the settings of the role,
+ * the database and the server. These sockets remove the two values from that message.
  */
 final class OwnSession {
-    private static final Set<String> OF_THE_DRIVER = Set.of("DateStyle", "TimeZone");
+    private static final Set<String> REMOVED_PARAMETERS = Set.of("DateStyle", "TimeZone");
 
     private OwnSession() {}
 
-    /** Makes a driver's connections use these sockets. */
+    /** Makes the driver use these sockets. */
     static void use(Properties options) {
         options.setProperty("socketFactory", Plain.class.getName());
         options.setProperty("sslfactory", Encrypted.class.getName());
     }
 
-    /** Passes on what the driver writes, without its settings in the message that begins a session. */
+    /** Passes on what the driver writes, but removes the two parameters from the startup message. */
     static final class Startup extends OutputStream {
         private static final int HEADER = 8;
         private static final int VERSION_AT = 5;
@@ -42,31 +42,30 @@ final class OwnSession {
 
         private final OutputStream server;
         private final ByteArrayOutputStream message = new ByteArrayOutputStream();
-        private boolean isOver;
+        private boolean isPastStartup;
 
         Startup(OutputStream server) {
             this.server = server;
         }
 
         @Override
-        public void write(int letter) throws IOException {
-            write(new byte[] {(byte) letter}, 0, 1);
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
         }
 
         @Override
         public void write(byte[] bytes, int offset, int count) throws IOException {
-            // The messages before a session begin with their length. TLS, which can follow one of them, never begins
-            // with a 0.
-            isOver |= message.size() == 0 && count > 0 && bytes[offset] != 0;
-            (isOver ? server : message).write(bytes, offset, count);
+            // SSLRequest and the startup message begin with a length, whose first byte is 0. A TLS record never does.
+            isPastStartup |= message.size() == 0 && count > 0 && bytes[offset] != 0;
+            (isPastStartup ? server : message).write(bytes, offset, count);
         }
 
         @Override
         public void flush() throws IOException {
             if (message.size() > 0) {
                 byte[] written = message.toByteArray();
-                isOver = written[VERSION_AT] == VERSION; // else it asks for encryption
-                server.write(isOver ? withoutSettings(written) : written);
+                isPastStartup = written[VERSION_AT] == VERSION; // otherwise it is an SSLRequest
+                server.write(isPastStartup ? withoutSettings(written) : written);
                 message.reset();
             }
             server.flush();
@@ -77,7 +76,7 @@ final class OwnSession {
                     new String(message, HEADER, message.length - HEADER, StandardCharsets.UTF_8).split("\0", -1);
             StringBuilder kept = new StringBuilder();
             for (int i = 0; !texts[i].isEmpty(); i += 2) {
-                if (!OF_THE_DRIVER.contains(texts[i])) {
+                if (!REMOVED_PARAMETERS.contains(texts[i])) {
                     kept.append(texts[i]).append('\0').append(texts[i + 1]).append('\0');
                 }
             }
@@ -95,11 +94,17 @@ final class OwnSession {
         }
     }
 
-    /** The driver knows it by its name. */
+    /** The {@code socketFactory}. The driver also uses it from other threads, to cancel a statement. */
     public static final class Plain extends DriverSockets {
+        private final Properties options;
+
+        public Plain(Properties options) {
+            this.options = options;
+        }
+
         @Override
         public Socket createSocket() {
-            return new Socket() {
+            return new RoutedSocket(options) {
                 @Override
                 public OutputStream getOutputStream() throws IOException {
                     return new Startup(super.getOutputStream());
@@ -108,10 +113,10 @@ final class OwnSession {
         }
     }
 
-    /** Encrypts as the driver does. It knows this by its name, too. */
-    public static final class Encrypted extends LibPQFactory {
-        public Encrypted(Properties options) throws SQLException {
-            super(options);
+    /** The {@code sslfactory}. */
+    public static final class Encrypted extends PostgresTls {
+        public Encrypted(Properties options) throws GeneralSecurityException, IOException {
+            super(TlsFiles.of(options).trust(), TlsFiles.of(options).clientKey());
         }
 
         @Override
@@ -120,7 +125,7 @@ final class OwnSession {
         }
     }
 
-    /** What the driver asks of an encrypted socket. */
+    /** Delegates the methods that the driver calls, and filters the output. */
     private static final class EncryptedSocket extends SSLSocket {
         private final SSLSocket socket;
 

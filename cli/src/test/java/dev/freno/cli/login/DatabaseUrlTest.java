@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.freno.core.store.InstanceKey;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,7 +84,7 @@ class DatabaseUrlTest {
     @ValueSource(
             strings = {
                 "postgresql://db1/shop?serach_path=shop",
-                "postgresql://db1/shop?hostaddr=10.0.0.1",
+                "postgresql://db1/shop?requirepeer=postgres",
                 "postgresql://db1/shop?target_session_attrs=standby",
                 "postgresql://db1/shop?PGHOST=db2",
                 "mysql://db1/shop?schema=other"
@@ -95,12 +96,36 @@ class DatabaseUrlTest {
                         "cannot do what " + text.replaceAll(".*\\?|=.*", "") + " in the address asks for");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "postgresql:///shop?host=/run/pg, /run/pg/.s.PGSQL.5432",
+        "postgresql://%2Frun%2Fpg:5433/shop, /run/pg/.s.PGSQL.5433",
+        "host=/run/pg port=5433 dbname=shop, /run/pg/.s.PGSQL.5433",
+        "mysql:///shop?socket=/run/my.sock, /run/my.sock",
+        "mysql+pymysql://job@localhost/shop?unix_socket=/run/my.sock, /run/my.sock",
+        "jdbc:mariadb://localhost/shop?localSocket=/run/my.sock, /run/my.sock",
+        "mysql://job@%2Frun%2Fmy.sock/shop, /run/my.sock"
+    })
+    void parse_ofASocket_usesItForThePrimaryOnly(String text, Path socket) {
+        DatabaseUrl url = DatabaseUrl.parse(text);
+        assertThat(url.forServer(url.server()).socket()).isEqualTo(socket);
+        assertThat(url.forServer(new InstanceKey("localhost", 7)).socket()).isNull();
+    }
+
     @Test
-    void parse_ofASocket_saysWhatToWrite() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> DatabaseUrl.parse("postgresql:///shop?host=/var/run/postgresql"))
-                .withMessage(
-                        "freno connects over TCP, and not over the socket /var/run/postgresql: write localhost instead");
+    void parse_takesTheKeywordsOfLibpq() {
+        DatabaseUrl url = DatabaseUrl.parse(
+                "host=db0 host = db1  port=5433 dbname='my shop' user=job password='it\\'s' options=-cgeqo=off");
+        assertThat(url).hasToString("postgresql://job@db1:5433/my shop");
+        assertThat(url.password()).isEqualTo("it's");
+        assertThat(url.options()).isEqualTo(Map.of("options", "-cgeqo=off"));
+    }
+
+    /** The driver took the seconds for milliseconds. */
+    @Test
+    void parse_ofMySqlsConnectTimeout_takesSeconds() {
+        assertThat(DatabaseUrl.parse("mysql://db1/shop?connect_timeout=3").options())
+                .isEqualTo(Map.of("connectTimeout", "3000"));
     }
 
     /** The replicas were asked with another account, and held the job forever. */
@@ -130,6 +155,12 @@ class DatabaseUrlTest {
         "mysql://job:secret, no address such as",
         "jdbc:mysql:shop?password=secret, no address such as",
         "mysql://job:%secret@db1/shop, write % as %25",
+        "host=db1 password=my secret, no address such as",
+        "host=db1 password='secret, no address such as",
+        "host=db1 port=secret, is not a number",
+        "host=@abstract, abstract socket",
+        "mysql://db1/shop?socket=/run/my.sock, both a host and a socket",
+        "mysql://db1/shop?ssl-mode=REQUIERD, is no TLS mode",
     })
     void parse_ofSomethingElse_saysWhatToWrite(String text, String problem) {
         assertThatIllegalArgumentException()

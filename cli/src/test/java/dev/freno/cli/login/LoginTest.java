@@ -3,19 +3,43 @@ package dev.freno.cli.login;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.freno.cli.login.DatabaseUrl.Route;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.config.Tls;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LoginTest {
     @TempDir
     private Path home;
 
+    /** Has the system's files and default sockets in the home directory, so that no test depends on the machine. */
+    static Login login(Path home, Map<String, String> environment) {
+        Login.SystemPaths system = new Login.SystemPaths(
+                List.of(home.resolve("system.cnf")),
+                List.of(home.resolve("first.sock"), home.resolve("second.sock")),
+                List.of(home),
+                home);
+        return new Login(environment, home, "me", system, null);
+    }
+
     private DatabaseUrl complete(String url, Map<String, String> environment) {
-        return new Login(environment, home, "me").complete(DatabaseUrl.parse(url));
+        return login(home, environment).complete(DatabaseUrl.parse(url));
+    }
+
+    private DatabaseUrl withOptions(String url, String options) throws IOException {
+        Files.writeString(home.resolve(".my.cnf"), "[client]\n" + options.replace(" ", "\n"));
+        return complete(url, Map.of());
     }
 
     private String account(String url, Map<String, String> environment) {
@@ -86,9 +110,6 @@ class LoginTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> complete("postgresql://db1/shop", Map.of("PGREQUIREPEER", "postgres")))
                 .withMessageContaining("PGREQUIREPEER");
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> complete("postgresql:///shop", Map.of("PGHOST", "/run/postgresql")))
-                .withMessageContaining("socket /run/postgresql");
     }
 
     @Test
@@ -151,11 +172,155 @@ class LoginTest {
     }
 
     @Test
-    void mySql_whenTheOptionFileNamesASocket_asksForTheHost() throws IOException {
-        Files.writeString(home.resolve(".my.cnf"), "[client]\nsocket = /tmp/my.sock");
-        assertThat(complete("mysql://localhost/shop", Map.of())).hasToString("mysql://me@localhost:3306/shop");
+    void find_withOnlyVariablesOfPsql_usesThem() {
+        assertThat(login(home, Map.of("PGHOST", "db1", "PGDATABASE", "shop")).find(""))
+                .hasToString("postgresql://me@db1:5432/shop");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> complete("mysql:///shop", Map.of()))
-                .withMessageContaining("write localhost into the address");
+                .isThrownBy(() -> login(home, Map.of()).find(""))
+                .withMessageContaining("--database is missing");
+    }
+
+    @Test
+    void find_ofAServiceInTheSystemsFile_usesIt() throws IOException {
+        Files.writeString(home.resolve("pg_service.conf"), "[shop]\nhost=db1\ndbname=shop");
+        assertThat(login(home, Map.of()).find("service=shop user=job")).hasToString("postgresql://job@db1:5432/shop");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"host=db1 password=secret", "mysql://job:secret@db1/shop"})
+    void find_withAPasswordInTheCommandLine_refuses(String argument) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> login(home, Map.of()).find(argument))
+                .withMessageContaining("can see a password in a command line")
+                .withMessageNotContaining("secret");
+    }
+
+    @Test
+    void find_ofANameWithoutAServer_namesBothSockets() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> login(home, Map.of()).find("shop"))
+                .withMessageContainingAll(
+                        "no server answers", home + "/.s.PGSQL.5432", home + "/first.sock", "mysql://job@db1/shop");
+    }
+
+    @Test
+    void postgres_takesEachServersPasswordFromTheFile() throws IOException {
+        Files.writeString(
+                home.resolve(".pgpass"), "localhost:*:*:job:first\ndb2:*:*:job:second\ndb3:*:*:watcher:third");
+        DatabaseUrl url = ReplicaFlag.addAccounts(complete("user=job dbname=shop", Map.of()), List.of("watcher@db3"));
+        assertThat(url.password()).isEqualTo("first");
+        assertThat(accountAt(url, "db2")).isEqualTo("job/second");
+        assertThat(accountAt(url, "db3")).isEqualTo("watcher/third");
+        assertThat(accountAt(url, "db4")).isEqualTo("job/first");
+    }
+
+    private static String accountAt(DatabaseUrl primary, String host) {
+        DatabaseUrl replica =
+                primary.forServer(new InstanceKey(host, primary.kind().port()));
+        return replica.user() + "/" + replica.password();
+    }
+
+    @Test
+    void mySql_takesTheAccountForReplicasFromTheirGroupAndTheFlag() throws IOException {
+        DatabaseUrl url = ReplicaFlag.addAccounts(
+                withOptions("mysql://db1/shop", "user=job password=a [freno-replica] user=watcher password=b"),
+                List.of("other:p%40ss@db3"));
+        assertThat(accountAt(url, "db1")).isEqualTo("job/a");
+        assertThat(accountAt(url, "db2")).isEqualTo("watcher/b");
+        assertThat(accountAt(url, "db3")).isEqualTo("other/p@ss");
+    }
+
+    /** A Latin-1 letter in a comment ended in a stack trace, and [Client] was ignored: freno logged in as root. */
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, false", "UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true"})
+    void mySql_readsAnyEncodingAndLetterCase(Charset encoding, boolean hasByteOrderMark) throws IOException {
+        String text = (hasByteOrderMark ? "\ufeff" : "") + "[Client] # für den Shop\r\nUser=jürgen\r\npass=off\r\n";
+        Files.writeString(home.resolve(".my.cnf"), text, encoding);
+        assertThat(account("mysql://db1/shop", Map.of())).isEqualTo("jürgen/off");
+    }
+
+    @Test
+    void mySql_followsIncludesInTheirOrder() throws IOException {
+        Path directory = Files.createDirectory(home.resolve("conf.d"));
+        Files.writeString(home.resolve("system.cnf"), "[client]\nhost=db1\nuser=system\n!includedir " + directory);
+        Files.writeString(directory.resolve("1.cnf"), "[client]\nport=1\npassword=first");
+        Files.writeString(directory.resolve("2.cnf"), "[client]\nport=2");
+        Files.writeString(directory.resolve("3.cnf.old"), "[client]\nport=3");
+        Path ownFile = home.resolve(".my.cnf");
+        Path included =
+                Files.writeString(home.resolve("more"), "[client]\npassword=last\n[mysqld]\n!include " + ownFile);
+        Files.writeString(ownFile, "[client]\n!include " + included + "\n!include " + home + "/missing\nuser=job");
+        DatabaseUrl url = complete("mysql:///shop", Map.of());
+        assertThat(url).hasToString("mysql://job@db1:2/shop");
+        assertThat(url.password()).isEqualTo("last");
+    }
+
+    @Test
+    void mySql_withADefaultsFile_readsNoOtherFile() throws IOException {
+        Files.writeString(home.resolve(".my.cnf"), "[client]\npassword=other");
+        Files.writeString(home.resolve("job.cnf"), "[client]\nhost=db1\nuser=job\n[mysql]\ndatabase=shop");
+        Login login = login(home, Map.of()).withDefaultsFile("~/job.cnf");
+        assertThat(login.find("")).hasToString("mysql://job@db1:3306/shop");
+        assertThat(login.find("blog")).hasToString("mysql://job@db1:3306/blog");
+        assertThat(login.find("blog").password()).isEmpty();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> login.withDefaultsFile("~/missing").find("shop"))
+                .withMessageContaining("missing is not a readable file");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> login.find("postgresql://db1/shop"))
+                .withMessageContaining("--defaults-file is for MySQL");
+    }
+
+    @Test
+    void mySql_ignoresAFileThatEverybodyCanWrite() throws IOException {
+        Path file = Files.writeString(home.resolve(".my.cnf"), "[client]\nuser=job");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+        assertThat(account("mysql://db1/shop", Map.of())).isEqualTo("me/");
+    }
+
+    /** Sessions were not encrypted without a mode, even with ssl-ca. */
+    @ParameterizedTest
+    @CsvSource({
+        "user=job, REQUIRED, true",
+        "ssl, REQUIRED, false",
+        "ssl-ca=/ca.pem, VERIFY_CA, false",
+        "ssl ssl-ca=/ca.pem, VERIFY_CA, false",
+        "ssl-ca=/ca.pem ssl-verify-server-cert, VERIFY_FULL, false",
+        "ssl-ca=/ca.pem disable-ssl-verify-server-cert, REQUIRED, false",
+        "ssl-ca=/ca.pem loose-ssl-mode=verify_identity, VERIFY_FULL, false",
+        "ssl-ca=/ca.pem ssl-mode=PREFERRED, REQUIRED, true",
+        "ssl-ca=/ca.pem skip-ssl, DISABLED, false",
+        "ssl=0, DISABLED, false"
+    })
+    void mySql_usesTlsAsMysqlDoes(String options, Tls.Mode mode, boolean isOptional) throws IOException {
+        DatabaseUrl url = withOptions("mysql://db1/shop", options);
+        assertThat(url.tlsMode()).isEqualTo(mode);
+        assertThat(url.isTlsOptional()).isEqualTo(isOptional);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ssl-crl", "ssl-fp"})
+    void mySql_withACheckThatFrenoLacks_refuses(String option) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> withOptions("mysql://db1/shop", option + "=x"))
+                .withMessageContaining(option + " in " + home);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "mysql:///shop, user=job, SOCKET_THEN_TCP, second.sock",
+        "mysql://localhost/shop, socket=/run/own.sock, SOCKET_THEN_TCP, own.sock",
+        "mysql://localhost:3307/shop, user=job, TCP_THEN_SOCKET, second.sock",
+        "mysql:///shop?socket=/run/own.sock, host=db1 protocol=tcp, SOCKET, own.sock",
+        "mysql://localhost/shop, protocol=TCP, TCP, ''",
+        "mysql://127.0.0.1/shop, socket=/run/own.sock, TCP, ''",
+        "mysql:///shop, socket=/run/own.sock host=db1, TCP, ''"
+    })
+    void mySql_usesTheSocketOnlyForThisMachine(String address, String options, Route route, String socket)
+            throws IOException {
+        Files.createFile(home.resolve("second.sock"));
+        DatabaseUrl url = withOptions(address, options);
+        assertThat(url.route()).isEqualTo(route);
+        assertThat(url.setting("socket").replaceFirst(".*/", "")).isEqualTo(socket);
     }
 }

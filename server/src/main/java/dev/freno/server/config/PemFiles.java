@@ -137,7 +137,12 @@ public final class PemFiles {
                 .orElseThrow();
     }
 
-    private static List<Certificate> certificates(Path file) throws PemException {
+    /**
+     * The certificates in a file, in their order; at least one.
+     *
+     * @throws PemException if the file cannot be used
+     */
+    public static List<Certificate> certificates(Path file) throws PemException {
         byte[] content = read(file);
         try {
             List<Certificate> found = List.copyOf(
@@ -168,7 +173,8 @@ public final class PemFiles {
         throw new PemException(file + " holds a private key that is damaged, or neither RSA, EC nor EdDSA");
     }
 
-    private static boolean belongTogether(PublicKey publicKey, PrivateKey privateKey) throws GeneralSecurityException {
+    /** Whether the private key is the one for the public key. */
+    public static boolean belongTogether(PublicKey publicKey, PrivateKey privateKey) throws GeneralSecurityException {
         String algorithm = SIGNATURES.get(publicKey.getAlgorithm());
         if (algorithm == null || !publicKey.getAlgorithm().equals(privateKey.getAlgorithm())) {
             return false;

@@ -1,0 +1,115 @@
+package dev.freno.cli.login;
+
+import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.Route;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Parses URLs and libpq's {@code host=… dbname=…}. No message quotes the text, which can have a password anywhere. */
+final class AddressParser {
+    private static final Pattern URL =
+            Pattern.compile("(jdbc:)?(?<kind>\\w+)(\\+\\w+)?://((?<user>[^:@/]*)(:(?<password>[^@/]*))?@)?"
+                    + "(?<hosts>[^/?]*)(/(?<database>[^?]*))?(\\?(?<options>.*))?");
+    private static final Pattern HOST = Pattern.compile("(?<host>\\[[^]]+]|[^:\\[]*)(:(?<port>\\d{0,5}))?");
+    private static final Pattern URL_OPTION = Pattern.compile("(?<name>[^&=]+)(=(?<value>[^&]*))?");
+
+    /** A value is quoted, or ends at white space. In both forms, a backslash escapes the next character. */
+    private static final Pattern KEYWORD = Pattern.compile(
+            "\\G\\s*(?<name>\\w+)\\s*=\\s*(?:'(?<quoted>(?:\\\\.|[^'\\\\])*+)'|(?!')(?<bare>(?:\\\\.|\\S)*+))");
+
+    private static final String NO_ADDRESS =
+            "this is no address such as postgresql://job@db1/shop or \"host=db1 dbname=shop\"";
+
+    private AddressParser() {}
+
+    static DatabaseUrl parse(String text) {
+        Matcher url = URL.matcher(text);
+        DatabaseUrl address = url.matches() ? parseUrl(url) : parseKeywords(text);
+        address.requireValid();
+        return address;
+    }
+
+    private static DatabaseUrl parseKeywords(String text) {
+        Map<String, String> values = new LinkedHashMap<>();
+        Matcher keyword = KEYWORD.matcher(text);
+        int end = 0;
+        while (keyword.find()) {
+            String value = keyword.group("quoted") == null ? keyword.group("bare") : keyword.group("quoted");
+            values.put(keyword.group("name"), value.replaceAll("\\\\(.)", "$1"));
+            end = keyword.end();
+        }
+        if (values.isEmpty() || end < text.length()) {
+            throw new IllegalArgumentException(NO_ADDRESS);
+        }
+        Map<String, String> settings = new LinkedHashMap<>();
+        values.forEach(
+                (name, value) -> DriverOptions.put(settings, Kind.POSTGRESQL, name, value, name + " in the address"));
+        return DatabaseUrl.named(Kind.POSTGRESQL, "").withSettings(settings);
+    }
+
+    private static DatabaseUrl parseUrl(Matcher url) {
+        Kind kind =
+                switch (url.group("kind")) {
+                    case "mysql", "mysql2", "mariadb" -> Kind.MYSQL;
+                    case "postgresql", "postgres", "postgis" -> Kind.POSTGRESQL;
+                    default ->
+                        throw new IllegalArgumentException("'" + url.group("kind")
+                                + "' is no database that freno knows: write mysql://, mariadb:// or postgresql://");
+                };
+        List<String> hosts = new ArrayList<>();
+        List<String> ports = new ArrayList<>();
+        for (String hostAndPort : url.group("hosts").split(",", -1)) {
+            Matcher host = HOST.matcher(hostAndPort);
+            if (!host.matches()) {
+                throw new IllegalArgumentException(NO_ADDRESS);
+            }
+            hosts.add(decode(host.group("host")).replaceAll("[\\[\\]]", ""));
+            ports.add(host.group("port") == null ? "" : host.group("port"));
+        }
+        Map<String, String> settings = new LinkedHashMap<>();
+        Matcher options = URL_OPTION.matcher(url.group("options") == null ? "" : url.group("options"));
+        while (options.find()) {
+            String name = options.group("name");
+            DriverOptions.put(settings, kind, name, decode(options.group("value")), name + " in the address");
+        }
+        // As with libpq, an option after the question mark overrides the part before it.
+        DatabaseUrl address = new DatabaseUrl(kind, settings, Route.TCP, Map.of())
+                .or("host", String.join(",", hosts))
+                .or("port", ports.stream().allMatch(String::isEmpty) ? "" : String.join(",", ports))
+                .or("dbname", decode(url.group("database")))
+                .or("user", decode(url.group("user")))
+                .or("password", decode(url.group("password")));
+        return kind == Kind.MYSQL ? withMySqlSocket(address) : address;
+    }
+
+    /** Django writes the socket in place of the host, and other frameworks write {@code ?socket=}. */
+    private static DatabaseUrl withMySqlSocket(DatabaseUrl address) {
+        String host = address.setting("host");
+        if (host.startsWith("/")) {
+            return address.with("socket", host).with("host", "").withRoute(Route.SOCKET);
+        }
+        if (address.setting("socket").isEmpty()) {
+            return address;
+        }
+        if (!host.matches("(?i)|localhost")) {
+            throw new IllegalArgumentException("the address has both a host and a socket: leave out one of them");
+        }
+        return address.withRoute(Route.SOCKET);
+    }
+
+    static String decode(@Nullable String text) {
+        try {
+            return text == null ? "" : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            // Its message would show a part of the password.
+            throw new IllegalArgumentException("write % as %25 in the address of the database");
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package dev.freno.cli.login;
+
+import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.server.net.ServerVersion;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Writes the {@code GRANT} statements that give an account a missing right, and no more than the job needs. */
+final class Grants {
+    private static final int DATABASE_DENIED_IN_MYSQL = 1044;
+    private static final Set<Integer> TABLE_DENIED_IN_MYSQL = Set.of(1142, 1143);
+    private static final String DENIED_IN_POSTGRESQL = "42501";
+
+    private static final Pattern MYSQL_TABLE =
+            Pattern.compile("(?<privileges>[A-Z]{4,}(?:, ?[A-Z]{4,})*)[a-z ]* command denied"
+                    + ".* table (?:`(?<database>[^`]+)`\\.)?[`'](?<table>[^`']+)[`']");
+
+    /** The server lists the privileges that would do, and the last one is the narrowest. */
+    private static final Pattern MYSQL_GLOBAL = Pattern.compile("(?<privilege>[A-Z_]+(?: [A-Z_]+)*) privilege\\(s\\)");
+
+    private static final Pattern POSTGRESQL_OBJECT =
+            Pattern.compile("permission denied for (?<type>table|view|schema|database|sequence) \"?(?<name>[^\"\\n]+)");
+
+    private static final String IDENTIFIER = "(?:`[^`]+`|\"[^\"]+\"|[\\p{L}\\p{N}_$]+)";
+    private static final String TABLE_NAME = "(?:(?<schema>" + IDENTIFIER + ")\\.)?(?<table>" + IDENTIFIER + ")";
+
+    /** Finds most tables that a statement writes to. For a table that it misses, the server's error names the right. */
+    private static final Pattern WRITE =
+            Pattern.compile("(?i)\\b(?<verb>DELETE\\s+FROM|INSERT(?:\\s+IGNORE)?\\s+INTO|UPDATE)"
+                    + "(?<!KEY UPDATE|FOR UPDATE|DO UPDATE)\\s+(?:ONLY\\s+)?" + TABLE_NAME);
+
+    private static final String CHECKPOINT_TABLE = "freno_jobs";
+
+    private final Connection connection;
+    private final DatabaseUrl url;
+    private final String statements;
+
+    /**
+     * @param connection a session of the account that lacks the right
+     * @param statements the job's SQL; empty if there is no job
+     */
+    Grants(Connection connection, DatabaseUrl url, List<String> statements) {
+        this.connection = connection;
+        this.url = url;
+        this.statements = String.join(";\n", statements);
+    }
+
+    static boolean isMissingRight(SQLException failure) {
+        int code = failure.getErrorCode();
+        return DENIED_IN_POSTGRESQL.equals(failure.getSQLState())
+                || TABLE_DENIED_IN_MYSQL.contains(code)
+                || code == DATABASE_DENIED_IN_MYSQL
+                || code == Database.MISSING_RIGHT_IN_MYSQL;
+    }
+
+    String forRight(Right right) throws SQLException {
+        if (url.kind() == Kind.POSTGRESQL) {
+            return "GRANT pg_monitor TO " + account();
+        }
+        ServerVersion version = ServerVersion.parse(Sql.text(connection, "SELECT VERSION()"));
+        boolean isSplit = version.mariaDb() && version.isAtLeast(10, 5, 2); // MariaDB then split up its privileges
+        String readPosition = !isSplit
+                ? "REPLICATION CLIENT"
+                : version.isAtLeast(10, 5, 9) ? "REPLICA MONITOR" : "REPLICATION SLAVE ADMIN";
+        String listReplicas = isSplit ? "REPLICATION MASTER ADMIN" : "REPLICATION SLAVE";
+        return grant(
+                switch (right) {
+                    case LIST_REPLICAS -> List.of(listReplicas, readPosition, "PROCESS");
+                    case SEE_SESSIONS -> List.of("PROCESS");
+                    case READ_POSITION -> List.of(readPosition);
+                },
+                "*.*");
+    }
+
+    /** The statements that remedy an error; none if the error does not show which right is missing. */
+    List<String> forFailure(SQLException failure) throws SQLException {
+        String message = String.valueOf(failure.getMessage());
+        return url.kind() == Kind.MYSQL ? forMySql(failure.getErrorCode(), message) : forPostgres(message);
+    }
+
+    private List<String> forMySql(int code, String message) throws SQLException {
+        if (code == Database.MISSING_RIGHT_IN_MYSQL) {
+            Matcher global = MYSQL_GLOBAL.matcher(message);
+            return global.find() ? List.of(grant(List.of(global.group("privilege")), "*.*")) : List.of();
+        }
+        Map<String, Set<String>> privilegesByTable = new LinkedHashMap<>();
+        Matcher denied = MYSQL_TABLE.matcher(message);
+        if (denied.find()) {
+            String table = denied.group("table");
+            Set<String> privileges = neededOn(table);
+            Stream.of(denied.group("privileges").split(", ?")).forEach(privileges::add);
+            String database = denied.group("database") == null ? databaseOf(table) : denied.group("database");
+            privilegesByTable.put(backquote(database) + "." + backquote(table), privileges);
+        } else if (code == DATABASE_DENIED_IN_MYSQL && message.contains("'" + url.database() + "'")) {
+            for (Matcher write = WRITE.matcher(statements); write.find(); ) {
+                String table = unquote(write.group("table"));
+                privilegesByTable.put(backquote(databaseOf(table)) + "." + backquote(table), neededOn(table));
+            }
+            if (privilegesByTable.isEmpty()) {
+                privilegesByTable.put(backquote(url.database()) + ".*", Set.of("SELECT"));
+            }
+        }
+        List<String> grants = new ArrayList<>();
+        for (Map.Entry<String, Set<String>> table : privilegesByTable.entrySet()) {
+            grants.add(grant(List.copyOf(table.getValue()), table.getKey()));
+        }
+        return grants;
+    }
+
+    /** MySQL's error names only the table, so its database is taken from the job's SQL. */
+    private String databaseOf(String table) {
+        for (Matcher name = Pattern.compile(TABLE_NAME).matcher(statements); name.find(); ) {
+            if (name.group("schema") != null && unquote(name.group("table")).equals(table)) {
+                return unquote(name.group("schema"));
+            }
+        }
+        return url.database();
+    }
+
+    private List<String> forPostgres(String message) throws SQLException {
+        Matcher denied = POSTGRESQL_OBJECT.matcher(message);
+        if (!denied.find()) {
+            return List.of();
+        }
+        String name = denied.group("name");
+        String quoted = Sql.text(connection, "SELECT quote_ident(?)", name);
+        return switch (denied.group("type")) {
+            case "database" -> List.of(grant(List.of("CONNECT"), "DATABASE " + quoted));
+            case "schema" -> {
+                boolean mayUse = Sql.text(connection, "SELECT has_schema_privilege(?, 'USAGE')", name)
+                        .equals("t");
+                yield List.of(grant(List.of(mayUse ? "CREATE" : "USAGE"), "SCHEMA " + quoted));
+            }
+            case "sequence" -> List.of(grant(List.of("USAGE"), "SEQUENCE " + findRelation(name)));
+            default -> forPostgresTable(name);
+        };
+    }
+
+    /** PostgreSQL's error does not name the privilege, so there is advice only for tables that the job itself uses. */
+    private List<String> forPostgresTable(String name) throws SQLException {
+        boolean isUsed = name.equals(CHECKPOINT_TABLE)
+                || statements.toLowerCase(Locale.ROOT).contains(name.toLowerCase(Locale.ROOT));
+        String table = findRelation(name);
+        List<String> missing = new ArrayList<>();
+        for (String privilege : isUsed && !table.isEmpty() ? neededOn(name) : Set.<String>of()) {
+            if (Sql.text(connection, "SELECT has_table_privilege(?, ?)", table, privilege)
+                    .equals("f")) {
+                missing.add(privilege);
+            }
+        }
+        return missing.isEmpty() ? List.of() : List.of(grant(missing, table));
+    }
+
+    /** The error has no schema. A schema in the job's SQL counts first, and then the search path. */
+    private String findRelation(String name) throws SQLException {
+        return Sql.text(
+                connection,
+                "SELECT format('%I.%I', nspname, relname) FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace"
+                        + " WHERE relname = ? ORDER BY strpos(lower(?), lower(nspname || '.' || relname)) > 0 DESC,"
+                        + " pg_table_is_visible(c.oid) DESC LIMIT 1",
+                name,
+                statements.replace("\"", ""));
+    }
+
+    /** {@code SELECT}, and the privilege for each statement of the job that writes to this table. */
+    private Set<String> neededOn(String table) {
+        if (table.equals(CHECKPOINT_TABLE)) {
+            return new LinkedHashSet<>(List.of("SELECT", "INSERT", "UPDATE", "DELETE"));
+        }
+        Set<String> privileges = new LinkedHashSet<>(List.of("SELECT"));
+        for (Matcher write = WRITE.matcher(statements); write.find(); ) {
+            if (unquote(write.group("table")).equalsIgnoreCase(table)) {
+                privileges.add(write.group("verb").replaceFirst("(?s)\\s.*", "").toUpperCase(Locale.ROOT));
+            }
+        }
+        return privileges;
+    }
+
+    private String grant(List<String> privileges, String object) throws SQLException {
+        return "GRANT " + String.join(", ", privileges) + " ON " + object + " TO " + account();
+    }
+
+    /** The account that the server has matched, such as {@code 'job'@'%'}, or the role that the session has set. */
+    private String account() throws SQLException {
+        if (url.kind() == Kind.POSTGRESQL) {
+            return Sql.text(connection, "SELECT quote_ident(current_user)");
+        }
+        String account = Sql.text(connection, "SELECT CURRENT_USER()").replace("'", "''");
+        int hostStart = account.lastIndexOf('@');
+        return "'" + account.substring(0, hostStart) + "'@'" + account.substring(hostStart + 1) + "'";
+    }
+
+    private static String unquote(String identifier) {
+        return identifier.replaceAll("^[`\"]|[`\"]$", "");
+    }
+
+    private static String backquote(String name) {
+        return "`" + name.replace("`", "``") + "`";
+    }
+}

@@ -1,0 +1,96 @@
+package dev.freno.cli.login;
+
+import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.server.net.SqlConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/** Adds the way out to an error of the server: where the password comes from, a TLS setting, or a {@code GRANT}. */
+final class LoginErrors {
+    /** The state with which PostgreSQL's driver reports that the server wants a password and there is none. */
+    private static final String NO_PASSWORD = "08004";
+
+    private LoginErrors() {}
+
+    /** Whether a password could help, on one of the routes that were tried. */
+    static boolean wantsPassword(SQLException failure) {
+        return attempts(failure)
+                .anyMatch(attempt -> Database.isLogin(attempt)
+                        ? !isPeerRefusal(attempt)
+                        : NO_PASSWORD.equals(attempt.getSQLState())
+                                && String.valueOf(attempt.getMessage()).contains("password"));
+    }
+
+    private static boolean isPeerRefusal(SQLException failure) {
+        return String.valueOf(failure.getMessage()).contains("Peer authentication");
+    }
+
+    private static Stream<SQLException> attempts(SQLException failure) {
+        return Stream.concat(
+                Stream.of(failure),
+                Stream.of(failure.getSuppressed())
+                        .filter(SQLException.class::isInstance)
+                        .map(SQLException.class::cast));
+    }
+
+    static String explain(DatabaseUrl url, SQLException failure, List<String> statements) {
+        List<String> lines = new ArrayList<>();
+        attempts(failure)
+                .map(attempt ->
+                        url.server().host() + ": " + SqlFailure.of(attempt).message())
+                .distinct()
+                .forEach(lines::add);
+        if (isPeerRefusal(failure)) {
+            lines.add("On the socket, the server accepts only the system user of that name. Run freno with sudo -u "
+                    + url.user() + ", or connect by TCP with the host localhost");
+        }
+        if (wantsPassword(failure)) {
+            lines.add("The password comes from " + url.kind().passwordPlaces());
+            if (url.kind() == Kind.MYSQL) {
+                lines.addAll(ignoredFiles(Login.ofThisProcess().home()));
+            }
+        }
+        if (url.kind() == Kind.MYSQL
+                && url.isTlsOptional()
+                && SqlConnection.cause(failure, SSLException.class) != null) {
+            lines.add("The server offers TLS, but the handshake failed. If the server has nothing newer than TLS 1.1,"
+                    + " ssl-mode=DISABLED in the address or in ~/.my.cnf connects without encryption");
+        }
+        List<String> grants = Grants.isMissingRight(failure) ? grants(url, failure, statements) : List.of();
+        if (!grants.isEmpty()) {
+            lines.add("An administrator can allow it:");
+            grants.forEach(grant -> lines.add("  " + grant + ";"));
+        }
+        return String.join("\n", lines);
+    }
+
+    private static List<String> ignoredFiles(Path home) {
+        List<String> notes = new ArrayList<>();
+        if (OptionFiles.isWorldWritable(home.resolve(".my.cnf"))) {
+            notes.add("Like mysql, freno ignores ~/.my.cnf because everybody can write to it: chmod 600 ~/.my.cnf");
+        }
+        if (Files.exists(home.resolve(".mylogin.cnf"))) {
+            notes.add("freno does not read ~/.mylogin.cnf, the file of mysql_config_editor");
+        }
+        return notes;
+    }
+
+    /** Asks the server for the account's name. If the job's database is closed to the account, another one serves. */
+    private static List<String> grants(DatabaseUrl url, SQLException failure, List<String> statements) {
+        for (String database : List.of(url.database(), url.kind() == Kind.MYSQL ? "" : "postgres")) {
+            try (Connection connection = new Database(ServerSearch.find(url.with("dbname", database))).connect()) {
+                return new Grants(connection, url, statements).forFailure(failure);
+            } catch (SQLException refused) {
+                // Without a session, the server's own message has to do.
+            }
+        }
+        return List.of();
+    }
+}

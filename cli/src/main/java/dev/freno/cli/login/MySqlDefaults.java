@@ -1,0 +1,177 @@
+package dev.freno.cli.login;
+
+import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.Route;
+import dev.freno.cli.login.OptionFiles.Option;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Completes an address as {@code mysql} and {@code mariadb} do: from option files, variables and the default socket. */
+final class MySqlDefaults {
+    /** The groups that {@code mariadb} reads. {@code mysql} reads the first two. */
+    private static final Set<String> CLIENT_GROUPS =
+            Set.of("client", "mysql", "client-server", "client-mariadb", "mariadb-client");
+
+    /** The group with the account and the TLS files for all replicas. */
+    static final String REPLICA_GROUP = "freno-replica";
+
+    private static final String VERIFY = "ssl-verify-server-cert";
+
+    /** The options about the login. The others, such as {@code pager}, are about the program {@code mysql} itself. */
+    private static final List<String> LOGIN_OPTIONS = List.of(("host port socket protocol user password database"
+                    + " init-command ssl ssl-mode ssl-ca ssl-capath ssl-cert ssl-key ssl-passphrase ssl-crl ssl-crlpath"
+                    + " ssl-fp ssl-fplist " + VERIFY)
+            .split(" "));
+
+    private static final int SHORTEST_ABBREVIATION = 3;
+    private static final Set<String> OFF = Set.of("0", "off", "false");
+    private static final Map<String, String> VARIABLES =
+            Map.of("MYSQL_HOST", "host", "MYSQL_TCP_PORT", "port", "MYSQL_PWD", "password");
+
+    private final Login login;
+
+    MySqlDefaults(Login login) {
+        this.login = login;
+    }
+
+    /** The address counts more than the option files, and those count more than the variables. */
+    DatabaseUrl complete(DatabaseUrl address) {
+        List<Option> options = OptionFiles.read(files());
+        Map<String, String> settings = new HashMap<>(address.settings());
+        addOptions(settings, options, this::isClientGroup);
+        VARIABLES.forEach((variable, option) -> login.addVariable(settings, Kind.MYSQL, variable, option));
+        Map<String, String> ofReplicas = new HashMap<>();
+        addOptions(ofReplicas, options, REPLICA_GROUP::equals);
+        ofReplicas.keySet().removeAll(Set.of("host", "port", "socket", "protocol", "dbname"));
+        DatabaseUrl complete = address.withSettings(settings)
+                .or("user", login.systemUser())
+                .withReplicaLogin(DatabaseUrl.ALL_REPLICAS, ofReplicas);
+        if (complete.database().isEmpty()) {
+            throw new IllegalArgumentException("the address names no database, such as shop in mysql://job@db1/shop");
+        }
+        return withRoute(complete, address);
+    }
+
+    private List<Path> files() {
+        Path defaultsFile = login.defaultsFile();
+        if (defaultsFile != null) {
+            if (!TextFiles.isReadable(defaultsFile)) {
+                throw new IllegalArgumentException("--defaults-file: " + defaultsFile + " is not a readable file");
+            }
+            if (OptionFiles.isWorldWritable(defaultsFile)) {
+                throw new IllegalArgumentException("--defaults-file: everybody can write to " + defaultsFile
+                        + ", so mysql ignores it. Run chmod 600 " + defaultsFile);
+            }
+            return List.of(defaultsFile);
+        }
+        List<Path> files = new ArrayList<>(login.system().optionFiles());
+        Stream.of("MARIADB_HOME", "MYSQL_HOME")
+                .map(login::variable)
+                .filter(directory -> !directory.isEmpty())
+                .findFirst()
+                .ifPresent(directory -> files.add(Path.of(directory, "my.cnf")));
+        files.add(login.home().resolve(".my.cnf"));
+        return files;
+    }
+
+    private boolean isClientGroup(String group) {
+        String suffix = login.variable("MYSQL_GROUP_SUFFIX").toLowerCase(Locale.ROOT);
+        return CLIENT_GROUPS.stream().anyMatch(name -> group.equals(name) || group.equals(name + suffix));
+    }
+
+    /** Adds the options of some groups to the settings that lack them. Of two equal options, the last one counts. */
+    private void addOptions(Map<String, String> settings, List<Option> options, Predicate<String> groups) {
+        Map<String, Option> last = new HashMap<>();
+        options.stream().filter(option -> groups.test(option.group())).forEach(option -> {
+            boolean isNegated = option.name().matches("(skip|disable)-.*");
+            String name = fullName(option.name().replaceFirst("^(skip|disable|enable)-", ""));
+            if (isNegated && !name.equals("ssl") && !name.equals(VERIFY)) {
+                last.remove(name);
+            } else if (!name.isEmpty()) {
+                last.put(name, isNegated ? new Option(option.group(), name, "off", option.file()) : option);
+            }
+        });
+        String tlsMode = tlsMode(last);
+        last.forEach((name, option) -> {
+            if (!name.equals("ssl") && !name.equals(VERIFY) && !option.value().isEmpty()) {
+                String value = name.startsWith("ssl-") ? login.expandHome(option.value()) : option.value();
+                DriverOptions.put(settings, Kind.MYSQL, name, value, name + " in " + option.file());
+            }
+        });
+        if (!tlsMode.isEmpty()) {
+            settings.putIfAbsent("sslMode", tlsMode);
+        }
+    }
+
+    /** MariaDB accepts each unambiguous prefix, such as {@code pass}. Empty for an option that is not about the login. */
+    private static String fullName(String name) {
+        if (LOGIN_OPTIONS.contains(name)) {
+            return name;
+        }
+        List<String> candidates =
+                LOGIN_OPTIONS.stream().filter(full -> full.startsWith(name)).toList();
+        return name.length() >= SHORTEST_ABBREVIATION && candidates.size() == 1 ? candidates.getFirst() : "";
+    }
+
+    /** The driver's mode for MariaDB's two switches; empty if they leave it to {@link DatabaseUrl#tlsMode}. */
+    private static String tlsMode(Map<String, Option> options) {
+        Option ssl = options.get("ssl");
+        Option verify = options.get(VERIFY);
+        boolean hasAuthority = options.containsKey("ssl-ca") || options.containsKey("ssl-capath");
+        if (ssl != null && isOff(ssl)) {
+            return "disable";
+        }
+        if (verify != null && !isOff(verify)) {
+            return "verify-full";
+        }
+        if (hasAuthority) {
+            return verify == null ? "" : "trust";
+        }
+        return ssl == null ? "" : "trust";
+    }
+
+    private static boolean isOff(Option option) {
+        return OFF.contains(option.value().toLowerCase(Locale.ROOT));
+    }
+
+    /** As for {@code mysql}, the host {@code localhost} and a missing host mean the socket. */
+    private DatabaseUrl withRoute(DatabaseUrl complete, DatabaseUrl address) {
+        String protocol = complete.setting("protocol").toLowerCase(Locale.ROOT);
+        if (!protocol.matches("|tcp|socket")) {
+            throw new IllegalArgumentException("freno has no protocol '" + protocol + "': use tcp or socket");
+        }
+        if (!address.setting("socket").isEmpty()) {
+            return complete.with("host", "localhost"); // the address counts more than a host in an option file
+        }
+        if (!complete.setting("host").matches("(?i)|localhost") || protocol.equals("tcp")) {
+            return complete.with("socket", "").withRoute(Route.TCP);
+        }
+        DatabaseUrl local = complete.with("socket", socket(complete.setting("socket")));
+        if (protocol.equals("socket") || address.route() == Route.SOCKET) {
+            return local.withRoute(Route.SOCKET);
+        }
+        return local.withRoute(address.setting("port").isEmpty() ? Route.SOCKET_THEN_TCP : Route.TCP_THEN_SOCKET);
+    }
+
+    /** The first socket that exists. The default sockets count only if no file and no variable names a socket. */
+    private String socket(String ofOptionFiles) {
+        List<Path> named = Stream.of(ofOptionFiles, login.variable("MYSQL_UNIX_PORT"))
+                .filter(path -> !path.isEmpty())
+                .map(Path::of)
+                .toList();
+        List<Path> candidates = named.isEmpty() ? login.system().mySqlSockets() : named;
+        return candidates.stream()
+                .filter(Files::exists)
+                .findFirst()
+                .orElse(candidates.getFirst())
+                .toString();
+    }
+}

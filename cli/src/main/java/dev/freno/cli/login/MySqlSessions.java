@@ -1,0 +1,207 @@
+package dev.freno.cli.login;
+
+import dev.freno.client.change.sql.Sql;
+import dev.freno.server.config.Tls;
+import dev.freno.server.net.DriverSockets;
+import dev.freno.server.net.MySqlGreeting;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.security.cert.X509Certificate;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.util.Properties;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.mariadb.jdbc.Configuration;
+import org.mariadb.jdbc.HostAddress;
+import org.mariadb.jdbc.client.tls.HostnameVerifier;
+import org.mariadb.jdbc.export.ExceptionFactory;
+import org.mariadb.jdbc.plugin.TlsSocketPlugin;
+import org.mariadb.jdbc.util.ConfigurableSocketFactory;
+
+/** Opens the sessions of a command on MySQL and MariaDB. */
+final class MySqlSessions {
+    private static final String TLS_PLUGIN = "freno-command";
+
+    /**
+     * Undoes what would make a job go wrong without an error.
+     *
+     * <ul>
+     *   <li>The driver turns on {@code IGNORE_SPACE}, with which some column names are taken for functions.
+     *   <li>With a global {@code autocommit = 0}, MySQL tells the driver that autocommit is on although it is off.
+     *   <li>A global {@code sql_select_limit} would cut off lists of keys.
+     *   <li>A global {@code completion_type} would make each commit begin a transaction, or end the session.
+     * </ul>
+     */
+    private static final String PREPARE_SESSION = "SET sql_mode = IF(@@global.sql_mode LIKE '%IGNORE_SPACE%',"
+            + " @@sql_mode, REPLACE(@@sql_mode, 'IGNORE_SPACE', '')),"
+            + " autocommit = 1, sql_select_limit = 18446744073709551615, completion_type = 0";
+
+    private MySqlSessions() {}
+
+    /** @param url with one server */
+    static Connection open(DatabaseUrl url) throws SQLException {
+        Properties options = new Properties();
+        options.setProperty("user", url.user());
+        options.setProperty("password", url.password());
+        options.setProperty("connectTimeout", Long.toString(Database.CONNECT_TIMEOUT.toMillis()));
+        options.setProperty("allowPublicKeyRetrieval", "true");
+        options.setProperty("connectionAttributes", "program_name:" + url.programName());
+        options.setProperty("jdbcCompliantTruncation", "false"); // otherwise the driver adds a mode to sql_mode
+        options.putAll(url.options());
+        options.setProperty("socketFactory", Sockets.class.getName());
+        options.setProperty("tlsSocketType", TLS_PLUGIN);
+        options.setProperty("sslMode", driverMode(url.tlsMode()));
+        RoutedSocket.addTarget(options, url);
+        TlsFiles.of(url).addTo(options);
+        String jdbcUrl = "jdbc:mariadb://" + url.server() + "/" + (url.isForMonitoring() ? "" : url.database());
+        Connection connection = url.isTlsOptional()
+                ? openWithTlsIfOffered(url, jdbcUrl, options)
+                : DriverManager.getConnection(jdbcUrl, options);
+        try {
+            Sql.execute(connection, PREPARE_SESSION);
+        } catch (SQLException refused) {
+            connection.close();
+            throw refused;
+        }
+        return connection;
+    }
+
+    private static String driverMode(Tls.Mode mode) {
+        return switch (mode) {
+            case DISABLED -> "disable";
+            case REQUIRED -> "trust";
+            case VERIFY_CA -> "verify-ca";
+            case VERIFY_FULL -> "verify-full";
+        };
+    }
+
+    /** Decides by the greeting, on the same connection: MySQL blocks a host after too many aborted handshakes. */
+    private static Connection openWithTlsIfOffered(DatabaseUrl url, String jdbcUrl, Properties options)
+            throws SQLException {
+        int timeoutMillis = Configuration.parse(jdbcUrl, options).connectTimeout();
+        GreetedSocket socket = new GreetedSocket(options);
+        try {
+            socket.connect(
+                    new InetSocketAddress(url.server().host(), url.server().port()), timeoutMillis);
+            socket.setSoTimeout(timeoutMillis);
+            if (!socket.readGreeting().offersTls()) {
+                options.setProperty("sslMode", driverMode(Tls.Mode.DISABLED));
+            }
+        } catch (IOException unreachable) {
+            String reason =
+                    (unreachable instanceof UnknownHostException ? "unknown host " : "") + unreachable.getMessage();
+            SQLException failure = new SQLNonTransientConnectionException(
+                    "cannot connect to " + (url.socket() == null ? url.server() + ": " : "") + reason,
+                    "08000",
+                    unreachable);
+            try {
+                socket.close();
+            } catch (IOException alreadyClosed) {
+                failure.addSuppressed(alreadyClosed);
+            }
+            throw failure;
+        }
+        return ScopedValue.where(DriverSockets.NEXT, socket).call(() -> DriverManager.getConnection(jdbcUrl, options));
+    }
+
+    /** A socket whose greeting is read before the driver gets the socket. */
+    private static final class GreetedSocket extends RoutedSocket {
+        private @Nullable MySqlGreeting greeting;
+
+        GreetedSocket(Properties options) {
+            super(options);
+        }
+
+        MySqlGreeting readGreeting() throws IOException {
+            greeting = MySqlGreeting.read(super.getInputStream());
+            return greeting;
+        }
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            return greeting == null ? super.getInputStream() : greeting.followedBy(super.getInputStream());
+        }
+    }
+
+    /** The {@code socketFactory}. The driver also uses it from other threads, to cancel a statement. */
+    public static final class Sockets extends ConfigurableSocketFactory {
+        private Properties options = new Properties();
+
+        @Override
+        public void setConfiguration(Configuration configuration, String host) {
+            options = configuration.nonMappedOptions();
+        }
+
+        @Override
+        public Socket createSocket() {
+            return DriverSockets.NEXT.isBound() ? DriverSockets.NEXT.get() : new RoutedSocket(options);
+        }
+
+        @Override
+        public Socket createSocket(String host, int port) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(String host, int port, InetAddress localHost, int localPort) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    /** Gives the driver the certificates of {@link TlsFiles}. The driver finds this class as a service. */
+    public static final class TlsPlugin implements TlsSocketPlugin {
+        @Override
+        public String type() {
+            return TLS_PLUGIN;
+        }
+
+        @Override
+        public TrustManager[] getTrustManager(Configuration configuration, ExceptionFactory errors, HostAddress host)
+                throws SQLException {
+            try {
+                return new TrustManager[] {
+                    TlsFiles.of(configuration.nonMappedOptions()).trust()
+                };
+            } catch (IOException unusable) {
+                throw new SQLException(unusable.getMessage(), unusable);
+            }
+        }
+
+        @Override
+        public KeyManager @Nullable [] getKeyManager(Configuration configuration, ExceptionFactory errors)
+                throws SQLException {
+            try {
+                KeyManager clientKey =
+                        TlsFiles.of(configuration.nonMappedOptions()).clientKey();
+                return clientKey == null ? null : new KeyManager[] {clientKey};
+            } catch (IOException unusable) {
+                throw new SQLException(unusable.getMessage(), unusable);
+            }
+        }
+
+        @Override
+        public void verify(String host, SSLSession session, long serverThreadId) throws SSLException {
+            HostnameVerifier.verify(host, (X509Certificate) session.getPeerCertificates()[0], serverThreadId);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.freno.cli.login;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Parses MySQL's option files, such as {@code ~/.my.cnf}, and follows {@code !include} and {@code !includedir}. */
+final class OptionFiles {
+    /** The limit of {@code mysql}. It ends a file that includes itself. */
+    private static final int MAX_DEPTH = 10;
+
+    private static final Pattern INCLUDE = Pattern.compile("(?i)!\\s*include(?<directory>dir)?\\s+(?<path>.+)");
+
+    /** The part of a line before its comment. In quotes, {@code #} starts no comment and a backslash escapes. */
+    private static final Pattern WITHOUT_COMMENT =
+            Pattern.compile("(?:\"(?:\\\\.|[^\"])*+(?:\"|$)|'(?:\\\\.|[^'])*+(?:'|$)|[^#'\"])*+");
+
+    private static final Pattern ESCAPE = Pattern.compile("\\\\([btnrs\\\\\"'])");
+
+    /**
+     * One line of an option file.
+     *
+     * @param group in lower case
+     * @param name in lower case, with hyphens instead of underscores, and without the prefix {@code loose-}
+     * @param value empty if the line has none
+     */
+    record Option(String group, String name, String value, Path file) {}
+
+    private final List<Option> options = new ArrayList<>();
+    private final List<Path> openFiles = new ArrayList<>();
+
+    private OptionFiles() {}
+
+    /** All options of all groups, in the order in which {@code mysql} reads them. Missing files are skipped. */
+    static List<Option> read(List<Path> files) {
+        OptionFiles reader = new OptionFiles();
+        files.forEach(reader::readFile);
+        return List.copyOf(reader.options);
+    }
+
+    /** {@code mysql} ignores such a file, because any user of the machine could redirect the login with it. */
+    static boolean isWorldWritable(Path file) {
+        try {
+            return Files.isRegularFile(file)
+                    && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_WRITE);
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
+        }
+    }
+
+    private void readFile(Path file) {
+        if (openFiles.size() > MAX_DEPTH || openFiles.contains(file.normalize()) || isWorldWritable(file)) {
+            return;
+        }
+        openFiles.add(file.normalize());
+        String group = "";
+        for (String line : TextFiles.lines(file)) {
+            Matcher beforeComment = WITHOUT_COMMENT.matcher(line);
+            String text = beforeComment.lookingAt() ? beforeComment.group().strip() : "";
+            Matcher include = INCLUDE.matcher(text);
+            if (include.matches()) {
+                Path included = Path.of(include.group("path"));
+                (include.group("directory") == null ? List.of(included) : filesIn(included)).forEach(this::readFile);
+            } else if (text.startsWith("[")) {
+                group = text.replaceAll("^\\[\\s*|\\s*].*$", "").toLowerCase(Locale.ROOT);
+            } else if (!text.isEmpty() && !text.startsWith(";")) {
+                String[] parts = text.split("=", 2);
+                String name = parts[0].strip().toLowerCase(Locale.ROOT).replace('_', '-');
+                String value = parts.length == 1 ? "" : unquote(parts[1].strip());
+                options.add(new Option(group, name.replaceFirst("^loose-", ""), value, file));
+            }
+        }
+        openFiles.removeLast();
+    }
+
+    private static List<Path> filesIn(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".cnf"))
+                    .sorted()
+                    .toList();
+        } catch (IOException missingOrForbidden) {
+            return List.of();
+        }
+    }
+
+    private static String unquote(String text) {
+        String bare = text.replaceFirst("^([\"'])(.*)\\1$", "$2");
+        return ESCAPE.matcher(bare)
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        switch (escape.group(1)) {
+                            case "b" -> "\b";
+                            case "t" -> "\t";
+                            case "n" -> "\n";
+                            case "r" -> "\r";
+                            case "s" -> " ";
+                            default -> escape.group(1);
+                        }));
+    }
+}

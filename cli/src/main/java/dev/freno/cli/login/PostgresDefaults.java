@@ -1,0 +1,134 @@
+package dev.freno.cli.login;
+
+import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.Route;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Completes an address as libpq does: from a service, the {@code PG…} variables, and the files in the home directory. */
+final class PostgresDefaults {
+    /** The options that have a variable: {@code PG} and the option's name in upper case. */
+    private static final List<String> OPTIONS_WITH_VARIABLE = List.of("""
+            host hostaddr port database user password passfile options appname sslmode requiressl sslnegotiation sslcert
+            sslkey sslrootcert sslcrl sslcrldir requirepeer requireauth channelbinding gssencmode krbsrvname
+            connect_timeout targetsessionattrs""".split("\\s+"));
+
+    /** Variables that set a parameter of the session. */
+    private static final List<Map.Entry<String, String>> SESSION_VARIABLES =
+            List.of(Map.entry("PGTZ", "TimeZone"), Map.entry("PGDATESTYLE", "DateStyle"), Map.entry("PGGEQO", "geqo"));
+
+    private final Login login;
+
+    PostgresDefaults(Login login) {
+        this.login = login;
+    }
+
+    /** The address counts more than the service, and the service counts more than the variables. */
+    DatabaseUrl complete(DatabaseUrl address) {
+        Map<String, String> settings = new HashMap<>(address.settings());
+        addService(settings, settings.getOrDefault("service", login.variable("PGSERVICE")));
+        for (String option : OPTIONS_WITH_VARIABLE) {
+            login.addVariable(settings, Kind.POSTGRESQL, "PG" + option.toUpperCase(Locale.ROOT), option);
+        }
+        addSessionVariables(settings);
+        DatabaseUrl url = address.withSettings(settings).or("user", login.systemUser());
+        url = withDefaultSocket(withTlsFiles(url.or("dbname", url.user()).or("host", url.setting("hostaddr"))));
+        if (!url.password().isEmpty()) {
+            return url.with("passfile", "");
+        }
+        url = url.or("passfile", login.home().resolve(".pgpass").toString());
+        return url.with("password", url.perServer().getFirst().password());
+    }
+
+    private void addService(Map<String, String> settings, String service) {
+        if (service.isEmpty()) {
+            return;
+        }
+        Path userFile = pathOf("PGSERVICEFILE", login.home().resolve(".pg_service.conf"));
+        Path systemFile =
+                pathOf("PGSYSCONFDIR", login.system().postgresSettings()).resolve("pg_service.conf");
+        Path file = Stream.of(userFile, systemFile)
+                .filter(candidate -> !readService(candidate, service).isEmpty())
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "there is no service '" + service + "' in " + userFile + " or " + systemFile));
+        readService(file, service)
+                .forEach((option, value) ->
+                        DriverOptions.put(settings, Kind.POSTGRESQL, option, value, option + " in " + file));
+    }
+
+    private Path pathOf(String variable, Path byDefault) {
+        return login.variable(variable).isEmpty() ? byDefault : Path.of(login.variable(variable));
+    }
+
+    private static Map<String, String> readService(Path file, String service) {
+        Map<String, String> options = new LinkedHashMap<>();
+        String section = "";
+        for (String line : TextFiles.lines(file)) {
+            String text = line.strip();
+            if (text.startsWith("[")) {
+                section = text;
+            } else if (section.startsWith("[" + service + "]") && !text.startsWith("#") && text.contains("=")) {
+                String[] option = text.split("=", 2);
+                options.putIfAbsent(option[0].strip(), option[1]);
+            }
+        }
+        return options;
+    }
+
+    /** libpq sends these variables after {@code options}, so they override a parameter that is set there. */
+    private void addSessionVariables(Map<String, String> settings) {
+        for (Map.Entry<String, String> variable : SESSION_VARIABLES) {
+            String value = login.variable(variable.getKey());
+            if (!value.isEmpty()) {
+                settings.merge(
+                        "options",
+                        "-c " + variable.getValue() + "=" + value.replaceAll("([\\\\\\s])", "\\\\$1"),
+                        (earlier, added) -> earlier + " " + added);
+            }
+        }
+    }
+
+    private DatabaseUrl withTlsFiles(DatabaseUrl url) {
+        DatabaseUrl withFiles = url.or("sslrootcert", existingTlsFile("root.crt"))
+                .or("sslcert", existingTlsFile("postgresql.crt"))
+                .or("sslkey", existingTlsFile("postgresql.key"))
+                .or("sslkey", existingTlsFile("postgresql.pk8"));
+        String authority = withFiles.setting("sslrootcert");
+        if (authority.equals(TlsFiles.SYSTEM_AUTHORITIES)) {
+            if (!withFiles.setting("sslmode").matches("|verify-full")) {
+                throw new IllegalArgumentException("sslrootcert=system needs sslmode=verify-full");
+            }
+            return withFiles.with("sslmode", "verify-full");
+        }
+        // libpq checks the certificate with sslmode=require, too, if it has an authority.
+        return withFiles.setting("sslmode").equals("require") && !authority.isEmpty()
+                ? withFiles.with("sslmode", "verify-ca")
+                : withFiles;
+    }
+
+    private String existingTlsFile(String name) {
+        Path file = login.home().resolve(".postgresql").resolve(name);
+        return Files.exists(file) ? file.toString() : "";
+    }
+
+    /** Without a host, libpq connects to the socket in the directory that its distribution has compiled in. */
+    private DatabaseUrl withDefaultSocket(DatabaseUrl url) {
+        if (!url.setting("host").isEmpty()) {
+            return url.withRoute(Route.TCP); // a directory as the host is resolved for each server
+        }
+        List<Path> sockets = login.system().postgresSocketDirectories().stream()
+                .map(directory -> DatabaseUrl.postgresSocket(
+                        directory.toString(), url.server().port()))
+                .toList();
+        Path socket = sockets.stream().filter(Files::exists).findFirst().orElse(sockets.getFirst());
+        return url.with("socket", socket.toString())
+                .withRoute(url.route() == Route.SOCKET ? Route.SOCKET : Route.SOCKET_THEN_TCP);
+    }
+}

@@ -1,0 +1,60 @@
+package dev.freno.cli.login;
+
+import dev.freno.server.config.Tls;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Opens the sessions of a command on PostgreSQL. */
+final class PostgresSessions {
+    /** In the message with which the driver refuses every {@code DateStyle} but ISO. */
+    private static final Pattern OTHER_DATE_STYLE = Pattern.compile("(SQL|Postgres|German), (?<order>DMY|MDY|YMD)");
+
+    private PostgresSessions() {}
+
+    /** @param url with one server */
+    static Connection open(DatabaseUrl url) throws SQLException {
+        Properties options = new Properties();
+        options.setProperty("user", url.user());
+        options.setProperty("password", url.password());
+        options.setProperty("connectTimeout", Long.toString(Database.CONNECT_TIMEOUT.toSeconds()));
+        options.setProperty("ApplicationName", url.programName());
+        // A pooler does not have the statements that were prepared on another connection.
+        options.setProperty("prepareThreshold", "0");
+        options.putAll(url.options());
+        if (url.tlsMode() == Tls.Mode.DISABLED) {
+            options.setProperty("sslmode", "disable");
+        }
+        OwnSession.use(options);
+        RoutedSocket.addTarget(options, url);
+        TlsFiles.of(url).addTo(options);
+        String database = URLEncoder.encode(url.database(), StandardCharsets.UTF_8);
+        try {
+            return DriverManager.getConnection("jdbc:postgresql://" + url.server() + "/" + database, options);
+        } catch (SQLException refused) {
+            throw reworded(refused, url);
+        }
+    }
+
+    private static SQLException reworded(SQLException refused, DatabaseUrl url) {
+        if (url.socket() != null && ServerSearch.isUnreachable(refused) && refused.getCause() != null) {
+            // The driver's message names localhost and advises to check TCP/IP.
+            return new SQLException(
+                    "cannot connect to " + refused.getCause().getMessage(), refused.getSQLState(), refused);
+        }
+        Matcher style = OTHER_DATE_STYLE.matcher(String.valueOf(refused.getMessage()));
+        if (!style.find()) {
+            return refused;
+        }
+        return new SQLException(
+                "DateStyle is '" + style.group() + "' for '" + url.user()
+                        + "', and freno can only write dates in the style ISO. If that is right for this job, set"
+                        + " PGDATESTYLE='ISO, " + style.group("order") + "'",
+                refused);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.freno.cli.login;
+
+import dev.freno.server.net.DatabaseSocket;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A socket for a JDBC driver that connects to a Unix socket, or to libpq's {@code hostaddr}, instead of the host in the
+ * driver's URL. The drivers create socket factories by name, so the target travels among the driver's options.
+ */
+class RoutedSocket extends DatabaseSocket {
+    private static final String SOCKET = "freno.socket";
+    private static final String HOST_ADDRESS = "freno.hostaddr";
+
+    private final Properties options;
+
+    RoutedSocket(Properties options) {
+        this.options = options;
+    }
+
+    /** Adds the target of an address with one server to the driver's options. */
+    static void addTarget(Properties options, DatabaseUrl url) {
+        Path socket = url.socket();
+        options.setProperty(SOCKET, socket == null ? "" : socket.toString());
+        options.setProperty(HOST_ADDRESS, url.setting("hostaddr"));
+    }
+
+    /** Where to connect for an address with one server; null for the server's host and port. */
+    static @Nullable SocketAddress target(DatabaseUrl url) {
+        Properties options = new Properties();
+        addTarget(options, url);
+        return target(options, url.server().port());
+    }
+
+    private static @Nullable SocketAddress target(Properties options, int port) {
+        String socket = options.getProperty(SOCKET, "");
+        String hostAddress = options.getProperty(HOST_ADDRESS, "");
+        if (!socket.isEmpty()) {
+            return UnixDomainSocketAddress.of(socket);
+        }
+        return hostAddress.isEmpty() ? null : new InetSocketAddress(hostAddress, port);
+    }
+
+    @Override
+    public void connect(SocketAddress server, int millis) throws IOException {
+        SocketAddress target = target(options, ((InetSocketAddress) server).getPort());
+        super.connect(target == null ? server : target, millis);
+    }
+}

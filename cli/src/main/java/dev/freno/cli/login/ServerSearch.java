@@ -1,0 +1,196 @@
+package dev.freno.cli.login;
+
+import dev.freno.cli.login.DatabaseUrl.Kind;
+import dev.freno.cli.login.DatabaseUrl.Route;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.server.net.SqlConnection;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.URLEncoder;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the one server that an address means, by logging in: the primary among several hosts, the socket or TCP on this
+ * machine, and PostgreSQL or MySQL for a database name alone. If two servers fit, freno refuses to guess.
+ */
+final class ServerSearch {
+    private static final int UNKNOWN_DATABASE_IN_MYSQL = 1049;
+    private static final String UNKNOWN_DATABASE_IN_POSTGRESQL = "3D000";
+
+    /** The logins that have failed so far, in their order. */
+    private final List<SQLException> failures = new ArrayList<>();
+
+    private ServerSearch() {}
+
+    /**
+     * The address of the primary, or of a replica if the address has no primary, with a single route.
+     *
+     * @throws SQLException the failure of the first server that answered. Other refusals are suppressed in it
+     */
+    static DatabaseUrl find(DatabaseUrl url) throws SQLException {
+        ServerSearch search = new ServerSearch();
+        List<DatabaseUrl> servers = url.perServer();
+        DatabaseUrl replica = null;
+        for (DatabaseUrl server : servers) {
+            DatabaseUrl reached = search.reach(server);
+            if (reached != null && (servers.size() == 1 || isPrimary(reached))) {
+                return reached;
+            }
+            replica = reached == null ? replica : reached;
+        }
+        if (replica == null) {
+            throw search.failure();
+        }
+        return replica;
+    }
+
+    private SQLException failure() {
+        List<SQLException> refusals =
+                failures.stream().filter(failure -> !isUnreachable(failure)).toList();
+        List<SQLException> shown = refusals.isEmpty() ? failures : refusals;
+        shown.stream().skip(1).forEach(shown.getFirst()::addSuppressed);
+        return shown.getFirst();
+    }
+
+    private static boolean isPrimary(DatabaseUrl url) throws SQLException {
+        try (Connection connection = new Database(url).connect()) {
+            String isReadOnly = url.kind() == Kind.MYSQL ? "SELECT @@global.read_only" : "SELECT pg_is_in_recovery()";
+            return Sql.text(connection, isReadOnly).matches("f|0|OFF");
+        }
+    }
+
+    /** Null if each login failed. */
+    private @Nullable DatabaseUrl reach(DatabaseUrl url) throws SQLException {
+        DatabaseUrl byTcp = url.withRoute(Route.TCP);
+        DatabaseUrl bySocket = url.withRoute(Route.SOCKET);
+        boolean hasSocket = Files.exists(Path.of(url.setting("socket")));
+        return switch (url.route()) {
+            case TCP -> logIn(url) == null ? null : url;
+            case SOCKET -> withPort(url, logIn(url));
+            case TCP_THEN_SOCKET -> {
+                if (logIn(byTcp) != null) {
+                    yield byTcp;
+                }
+                int refusals = failures.size();
+                Listener listener = hasSocket ? logIn(bySocket) : null;
+                failures.subList(refusals, failures.size()).clear(); // the socket may be another server's
+                yield listener != null && listener.port == url.server().port() ? bySocket : null;
+            }
+            case SOCKET_THEN_TCP -> {
+                Listener listener = hasSocket ? logIn(bySocket) : null;
+                if (listener != null && listener.listensOn(url.server().port())) {
+                    yield bySocket;
+                }
+                if (logIn(byTcp) == null) {
+                    yield withPort(bySocket, listener);
+                }
+                if (listener != null) {
+                    throw new SQLException("the socket " + url.setting("socket") + " and port "
+                            + url.server().port()
+                            + " belong to two servers, and both accept the login. Write 127.0.0.1 as"
+                            + " the host for the port, or add ?socket=" + url.setting("socket") + " to the address");
+                }
+                yield byTcp;
+            }
+        };
+    }
+
+    /** The TCP port of the server that accepted a login. */
+    private record Listener(int port, boolean isNetworked) {
+        boolean listensOn(int wanted) {
+            return isNetworked && port == wanted;
+        }
+    }
+
+    /** Names the server behind a socket by its true port, so that it is not taken for a replica on the default port. */
+    private static @Nullable DatabaseUrl withPort(DatabaseUrl bySocket, @Nullable Listener listener) {
+        return listener == null ? null : bySocket.with("port", Integer.toString(listener.port));
+    }
+
+    /** Null if the login failed. */
+    private @Nullable Listener logIn(DatabaseUrl url) {
+        try (Connection connection = new Database(url).connect()) {
+            if (url.kind() == Kind.POSTGRESQL || url.socket() == null) {
+                return new Listener(url.server().port(), true); // PostgreSQL's socket has the port in its name
+            }
+            return new Listener(
+                    Integer.parseInt(Sql.text(connection, "SELECT @@port")),
+                    Sql.text(connection, "SELECT @@skip_networking").matches("0|OFF"));
+        } catch (SQLException failure) {
+            failures.add(failure);
+            return null;
+        }
+    }
+
+    /** Whether no server was reached at all. */
+    static boolean isUnreachable(SQLException failure) {
+        return Stream.of(ConnectException.class, NoRouteToHostException.class, UnknownHostException.class)
+                .anyMatch(type -> SqlConnection.cause(failure, type) != null);
+    }
+
+    /** What a login to one kind of server shows about a database name. */
+    private enum Answer {
+        NO_SERVER,
+        NO_SUCH_DATABASE,
+        /** The server has the database, or has refused the login before it looked. */
+        POSSIBLE
+    }
+
+    /**
+     * Chooses between the servers that {@code psql NAME} and {@code mysql NAME} would reach. A server that refuses the
+     * login still counts: a wrong password must not send a job to the other server's database of the same name.
+     *
+     * @throws IllegalArgumentException if both servers answer, or neither does
+     */
+    static DatabaseUrl chooseKind(DatabaseUrl inPostgres, DatabaseUrl inMySql) {
+        Answer postgres = probe(inPostgres);
+        Answer mySql = probe(inMySql);
+        if (postgres != mySql) {
+            return postgres.compareTo(mySql) > 0 ? inPostgres : inMySql;
+        }
+        String name = inPostgres.database();
+        String inUrl = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+        String postgresPlace = "PostgreSQL at " + place(inPostgres);
+        String mySqlPlace = "MySQL or MariaDB at " + place(inMySql);
+        throw new IllegalArgumentException(
+                switch (postgres) {
+                    case NO_SERVER ->
+                        "no server answers for the database '" + name + "': freno tried " + postgresPlace + ", and "
+                                + mySqlPlace + ". Name the host, as in postgresql://job@db1/" + inUrl
+                                + " or mysql://job@db1/" + inUrl;
+                    case NO_SUCH_DATABASE ->
+                        "there is no database '" + name + "' in " + postgresPlace + ", nor in " + mySqlPlace;
+                    case POSSIBLE ->
+                        "two servers answer for the database '" + name + "': " + postgresPlace + ", and " + mySqlPlace
+                                + ". Write --database postgresql:///" + inUrl + " or --database mysql:///" + inUrl;
+                });
+    }
+
+    private static Answer probe(DatabaseUrl url) {
+        try {
+            find(url);
+            return Answer.POSSIBLE;
+        } catch (SQLException failure) {
+            if (isUnreachable(failure)) {
+                return Answer.NO_SERVER;
+            }
+            boolean isUnknown = failure.getErrorCode() == UNKNOWN_DATABASE_IN_MYSQL
+                    || UNKNOWN_DATABASE_IN_POSTGRESQL.equals(failure.getSQLState());
+            return isUnknown ? Answer.NO_SUCH_DATABASE : Answer.POSSIBLE;
+        }
+    }
+
+    private static String place(DatabaseUrl url) {
+        Path socket = url.perServer().getFirst().socket();
+        return socket == null ? url.server().toString() : socket.toString();
+    }
+}

@@ -40,7 +40,7 @@ record Connections(World world, Lag lag, Duration deadline) implements ServerSet
     }
 
     private ServerSession connect(InstanceKey address) throws ServerException {
-        Turns turns = world.turns;
+        Scheduler turns = world.turns;
         Database server = world.addresses.get(address);
         turns.await(turns.timeout(latency()));
         if (server == null || server.health == Database.Health.DEAD || server.isCutOff) {
@@ -144,7 +144,7 @@ record Connections(World world, Lag lag, Duration deadline) implements ServerSet
         /** Whether there is an answer within the deadline. */
         boolean isAnswered(Supplier<Boolean> question) throws ServerException {
             Question asked = new Question();
-            Turns.Planned timeout = world.turns.timeout(deadline.toNanos());
+            Scheduler.Planned timeout = world.turns.timeout(deadline.toNanos());
             world.turns.in(latency(), () -> arrive(asked, question, timeout));
             world.turns.await(timeout);
             if (asked.isBroken) {
@@ -153,7 +153,7 @@ record Connections(World world, Lag lag, Duration deadline) implements ServerSet
             return asked.isAnswered;
         }
 
-        private void arrive(Question asked, Supplier<Boolean> question, Turns.Planned timeout) {
+        private void arrive(Question asked, Supplier<Boolean> question, Scheduler.Planned timeout) {
             if (server.health == Database.Health.STOPPED || server.starts != starts) {
                 asked.isBroken = true;
                 world.turns.wake(timeout, latency());

@@ -65,7 +65,7 @@ final class Database {
     // What it has.
     List<Write> log = new ArrayList<>();
     BitSet has = new BitSet();
-    Numbers numbers = new Numbers();
+    TransactionRanges numbers = new TransactionRanges();
     /** By whom the last transaction of each domain was written. */
     Map<String, String> lastWriters = new TreeMap<>();
 
@@ -136,7 +136,7 @@ final class Database {
     void copy(Database other) {
         log = new ArrayList<>();
         has = new BitSet();
-        numbers = new Numbers();
+        numbers = new TransactionRanges();
         lastWriters = new TreeMap<>();
         other.log.forEach(this::add);
         timeline = other.timeline;

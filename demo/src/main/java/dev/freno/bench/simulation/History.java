@@ -14,12 +14,12 @@ final class History {
             List.of(MySqlDialect::new, MariaDbDialect::new, PostgresDialect::new);
     private static final long SECOND = 1_000_000_000;
 
-    private final Story story = new Story();
-    private final Turns turns = new Turns();
+    private final EventLog story = new EventLog();
+    private final Scheduler turns = new Scheduler();
     private final SplittableRandom random;
     private final World world;
     private final SimulatedNode node;
-    private final Troubles troubles;
+    private final Incidents troubles;
     private final Oracle oracle;
     private int rounds;
 
@@ -30,18 +30,18 @@ final class History {
      * @param refusals how often a job had to be refused, and was
      * @param needless for how long jobs were refused although all was well
      */
-    record Result(@Nullable String wrong, int refusals, Refusals needless, Story story) {}
+    record Result(@Nullable String wrong, int refusals, NeedlessRefusals needless, EventLog story) {}
 
     private History(long seed, double strictness, HttpFetcher fetcher) {
         random = new SplittableRandom(seed);
         Dialect dialect = DIALECTS.get(random.nextInt(DIALECTS.size())).get();
         int size = 2 + random.nextInt(3);
         world = new World(dialect, size, isAmbiguous(seed), turns, story, random);
-        HostNames names = new HostNames(world);
+        HostDiscovery names = new HostDiscovery(world);
         SimulatedNode.Settings settings = SimulatedNode.Settings.of(random);
         world.tell(dialect + " with " + size + " servers, threshold " + settings.threshold() + " s");
         node = new SimulatedNode(world, names, settings, fetcher);
-        troubles = new Troubles(world, names, node);
+        troubles = new Incidents(world, names, node);
         oracle = new Oracle(world, names, node, strictness);
         rounds = 1 + random.nextInt(2);
         turns.beforeEach(oracle::look);

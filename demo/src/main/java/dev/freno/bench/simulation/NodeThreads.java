@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 
 /** A thread of the node, or several, whose tasks are done in simulated time. */
 final class NodeThreads extends AbstractExecutorService implements ScheduledExecutorService {
-    private final Turns turns;
+    private final Scheduler turns;
     private final boolean mayWait;
     private boolean isShutdown;
 
     /** @param mayWait whether its tasks may wait; there is a thread for each then */
-    NodeThreads(Turns turns, boolean mayWait) {
+    NodeThreads(Scheduler turns, boolean mayWait) {
         this.turns = turns;
         this.mayWait = mayWait;
     }

@@ -11,13 +11,13 @@ import java.util.Set;
 /** What people and programs do to the node, and to what names its hosts. */
 final class Operations {
     private final World world;
-    private final Plans plans;
-    private final HostNames names;
+    private final FollowUps plans;
+    private final HostDiscovery names;
     private final SimulatedNode node;
     private final Set<String> skipped = new LinkedHashSet<>();
     private int addresses;
 
-    Operations(World world, Plans plans, HostNames names, SimulatedNode node) {
+    Operations(World world, FollowUps plans, HostDiscovery names, SimulatedNode node) {
         this.world = world;
         this.plans = plans;
         this.names = names;

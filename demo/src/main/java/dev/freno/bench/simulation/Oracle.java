@@ -23,7 +23,7 @@ final class Oracle {
     private static final long LOOK_NANOS = 2_000_000_000;
 
     private final World world;
-    private final HostNames names;
+    private final HostDiscovery names;
     private final SimulatedNode node;
     private final double strictness;
     /** Whether all has been well for long enough. */
@@ -35,7 +35,7 @@ final class Oracle {
     /** How often a job was refused because a replica was behind, and really was. */
     private int refusals;
 
-    private final Refusals needless = new Refusals();
+    private final NeedlessRefusals needless = new NeedlessRefusals();
     /** Since when jobs are refused although all is well; {@link #NEVER} if they are not. */
     private long needlessNanos = NEVER;
 
@@ -46,7 +46,7 @@ final class Oracle {
     private long unheardNanos;
 
     /** @param strictness the share of the threshold that is demanded */
-    Oracle(World world, HostNames names, SimulatedNode node, double strictness) {
+    Oracle(World world, HostDiscovery names, SimulatedNode node, double strictness) {
         this.strictness = strictness;
         this.world = world;
         this.names = names;
@@ -63,7 +63,7 @@ final class Oracle {
     }
 
     /** For how long jobs were refused although all was well. */
-    Refusals needless() {
+    NeedlessRefusals needless() {
         return needless;
     }
 

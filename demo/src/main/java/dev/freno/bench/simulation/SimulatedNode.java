@@ -97,7 +97,7 @@ final class SimulatedNode implements AutoCloseable {
         }
     }
 
-    SimulatedNode(World world, HostNames names, Settings settings, HttpFetcher fetcher) {
+    SimulatedNode(World world, HostDiscovery names, Settings settings, HttpFetcher fetcher) {
         this.world = world;
         this.settings = settings;
         this.threshold = settings.threshold();
@@ -247,7 +247,7 @@ final class SimulatedNode implements AutoCloseable {
 
         @Override
         protected void begin(Loop loop) {
-            world.turns.repeat(new Turns.Loop() {
+            world.turns.repeat(new Scheduler.Loop() {
                 @Override
                 public long dueNanos() {
                     return loop.dueNanos();

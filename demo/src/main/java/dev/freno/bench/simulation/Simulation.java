@@ -21,7 +21,7 @@ public final class Simulation implements AutoCloseable {
     private final AtomicLong done = new AtomicLong();
     private final AtomicLong refusals = new AtomicLong();
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
-    private final Refusals needless = new Refusals();
+    private final NeedlessRefusals needless = new NeedlessRefusals();
     private final double strictness;
 
     /**

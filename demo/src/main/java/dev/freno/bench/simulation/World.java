@@ -17,8 +17,8 @@ final class World {
     static final InstanceKey SERVICE = new InstanceKey("primary", Database.PORT);
 
     final Dialect dialect;
-    final Turns turns;
-    final Story story;
+    final Scheduler turns;
+    final EventLog story;
     final RandomGenerator random;
     final List<Database> servers = new ArrayList<>();
     /** Which server is at each address. */
@@ -56,7 +56,7 @@ final class World {
     private int writes;
     private long newestTimeline = 1;
 
-    World(Dialect dialect, int size, boolean isAmbiguous, Turns turns, Story story, RandomGenerator random) {
+    World(Dialect dialect, int size, boolean isAmbiguous, Scheduler turns, EventLog story, RandomGenerator random) {
         this.dialect = dialect;
         this.turns = turns;
         this.story = story;

@@ -5,13 +5,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /** How another server becomes the primary, and the others follow it sooner or later. */
-final class Takeovers {
+final class Failovers {
     private static final int ATTEMPTS = 200;
 
     private final World world;
-    private final Plans plans;
+    private final FollowUps plans;
 
-    Takeovers(World world, Plans plans) {
+    Failovers(World world, FollowUps plans) {
         this.world = world;
         this.plans = plans;
         // PostgreSQL has no such pairs.

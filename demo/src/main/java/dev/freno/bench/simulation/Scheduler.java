@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Whichever thread has to wait runs what is due next itself, as far as that cannot wait in turn. So most steps need no other thread.
  */
-final class Turns {
+final class Scheduler {
     /** So many steps at one instant are a loop that spins. */
     private static final int MANY_STEPS = 10_000;
 
@@ -84,7 +84,7 @@ final class Turns {
             thread = Thread.currentThread();
         }
 
-        Place(Turns turns) {
+        Place(Scheduler turns) {
             thread = Thread.ofVirtual().unstarted(() -> {
                 if (awaitTurn()) {
                     turns.goOn(this, null);

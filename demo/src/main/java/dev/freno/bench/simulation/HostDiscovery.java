@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A proxy that names the hosts of the store, and may take out one that is in order, or not answer. */
-final class HostNames implements HostSource {
+final class HostDiscovery implements HostSource {
     /** A host in doubt leaves the store when it has been silent for three seconds. */
     private static final long SILENCE_NANOS = 4_000_000_000L;
 
@@ -35,7 +35,7 @@ final class HostNames implements HostSource {
     private record Told(
             InstanceKey address, long atNanos, @Nullable Long doubtedNanos) {}
 
-    HostNames(World world) {
+    HostDiscovery(World world) {
         this.world = world;
     }
 

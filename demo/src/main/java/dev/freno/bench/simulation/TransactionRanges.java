@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Which transactions a server has, by their writers and numbers. There may be gaps. */
-final class Numbers {
+final class TransactionRanges {
     /** For each writer the first and the last number of each unbroken range, in ascending order. */
     private final Map<String, List<long[]>> ranges = new TreeMap<>();
 

@@ -4,18 +4,18 @@ import dev.freno.bench.simulation.Database.Health;
 import java.util.List;
 
 /** What goes wrong in a {@link World}, one thing after another, and how it is put in order again. */
-final class Troubles {
+final class Incidents {
     private static final List<Health> FAILURES = List.of(Health.STOPPED, Health.FROZEN, Health.DEAD);
 
     private final World world;
-    private final Plans plans;
-    private final Takeovers takeovers;
+    private final FollowUps plans;
+    private final Failovers takeovers;
     private final Operations operations;
 
-    Troubles(World world, HostNames names, SimulatedNode node) {
+    Incidents(World world, HostDiscovery names, SimulatedNode node) {
         this.world = world;
-        this.plans = new Plans(world);
-        this.takeovers = new Takeovers(world, plans);
+        this.plans = new FollowUps(world);
+        this.takeovers = new Failovers(world, plans);
         this.operations = new Operations(world, plans, names, node);
     }
 

@@ -1,12 +1,12 @@
 package dev.freno.bench.simulation;
 
 /** What is to happen to a {@link World} after a while, unless all is put in order by then. */
-final class Plans {
+final class FollowUps {
     private final World world;
     /** Changes when all is put in order. */
     private int era;
 
-    Plans(World world) {
+    FollowUps(World world) {
         this.world = world;
     }
 

@@ -6,13 +6,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** For how long a job was refused although all was well, by what had gone wrong before. Confined to one thread. */
-final class Refusals {
+final class NeedlessRefusals {
     private static final double NANOS = 1e9;
 
     private final Map<String, Spell> spells = new TreeMap<>();
 
     /**
-     * Refusals after one kind of trouble.
+     * NeedlessRefusals after one kind of trouble.
      *
      * @param count how many times in which no job could write
      */
@@ -27,7 +27,7 @@ final class Refusals {
         spells.merge(trouble, new Spell(1, nanos, nanos), Spell::and);
     }
 
-    void add(Refusals others) {
+    void add(NeedlessRefusals others) {
         others.spells.forEach((trouble, spell) -> spells.merge(trouble, spell, Spell::and));
     }
 

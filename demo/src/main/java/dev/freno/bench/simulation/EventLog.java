@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** What has happened in a history, in sentences, which are built only if they are printed. */
-final class Story {
+final class EventLog {
     private static final double NANOS = 1e9;
 
     private final List<Line> lines = new ArrayList<>();

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A MySQL server with fresh data, for checks against a MySQL that is not installed here. Its accounts log in by
- * {@code caching_sha2_password}, and its binary log is on. {@link #close} ends it and removes its files; if this JVM ends without it, the
- * same happens.
+ * A MySQL server with an empty data directory, {@code caching_sha2_password} accounts and a binary log. The server is
+ * stopped and its files are removed by {@link #close}, or when this JVM ends.
  */
 public final class MySqlServer extends DatabaseServer implements AutoCloseable {
     private final LabDirectory directory = new LabDirectory();
@@ -22,21 +22,24 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
 
     private MySqlServer(Path system, int id, LabUser root, String... options) {
         super("MySQL " + id, root);
-        command = command(system);
+        Path data = directory.path().resolve("data");
+        Path accounts = directory.path().resolve("accounts.sql");
+        command = command(system, data);
         try {
-            Path accounts = Files.writeString(
-                    directory.path().resolve("accounts.sql"),
-                    root.creation() + replicator.creation() + probe.creation()
+            LabDirectory.copy(initializedData(system), data);
+            // The server runs this file at each start.
+            String creations = root.creation() + replicator.creation() + probe.creation();
+            Files.writeString(
+                    accounts,
+                    "set sql_log_bin = 0;\n"
+                            + creations.replace("create user", "create user if not exists")
                             + "grant all on *.* to 'root'@'%' with grant option;\n"
                             + "grant replication slave on *.* to 'replicator'@'%';\n");
-            Program.run(
-                    Program.line(command, "--initialize-insecure", "--init-file=" + accounts),
-                    Program.NOTHING,
-                    directory.path().resolve("install.log"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         command.addAll(List.of(
+                "--init-file=" + accounts,
                 "--bind-address=" + host(),
                 "--server-id=" + id,
                 "--socket=" + directory.path().resolve("socket"),
@@ -49,7 +52,7 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
     }
 
     /**
-     * Makes the data and starts the server; takes some seconds.
+     * Starts a server. This takes a second or two, and longer the first time for each build of MySQL.
      *
      * @param root where MySQL is: an unpacked archive of it, or a whole system that it is installed in, such as a
      *     debootstrap, whose own libraries are then used; {@code /} for this one
@@ -63,12 +66,29 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
         return server;
     }
 
-    private List<String> command(Path system) {
-        Path daemon = Stream.of("usr/sbin/mysqld", "bin/mysqld", "sbin/mysqld")
+    /** An empty data directory from the user's cache, because {@code --initialize} takes several seconds of CPU. */
+    private Path initializedData(Path system) throws IOException {
+        Path daemon = daemon(system);
+        int build = Objects.hash(Files.size(daemon), Files.getLastModifiedTime(daemon));
+        return Cache.OF_USER.get("mysql-data-" + Integer.toHexString(build), target -> {
+            Program.run(
+                    Program.line(command(system, target), "--initialize-insecure"),
+                    Program.NOTHING,
+                    directory.path().resolve("install.log"));
+            Files.delete(target.resolve("auto.cnf")); // so that each copy generates its own server_uuid
+        });
+    }
+
+    private static Path daemon(Path system) {
+        return Stream.of("usr/sbin/mysqld", "bin/mysqld", "sbin/mysqld")
                 .map(system::resolve)
                 .filter(Files::isExecutable)
                 .findFirst()
                 .orElseThrow(() -> new LabException("no mysqld in " + system));
+    }
+
+    private List<String> command(Path system, Path data) {
+        Path daemon = daemon(system);
         Path base = daemon.resolveSibling("..").normalize();
         Path loader = system.resolve("usr/lib64/ld-linux-x86-64.so.2");
         List<String> words = new ArrayList<>();
@@ -79,7 +99,7 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
                 daemon.toString(),
                 "--no-defaults",
                 "--basedir=" + base,
-                "--datadir=" + directory.path().resolve("data"),
+                "--datadir=" + data,
                 "--innodb-buffer-pool-size=16M",
                 "--innodb-redo-log-capacity=16M",
                 "--secure-file-priv="));
@@ -101,12 +121,12 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
         return MariaDb.url(address(), connectLimit);
     }
 
-    /** What replicas log in with. */
+    /** The account for replicas. */
     public LabUser replicator() {
         return replicator;
     }
 
-    /** What freno logs in with; it has no right but that to connect, until it is granted some. */
+    /** The account for freno, which has no privileges until a test grants some. */
     public LabUser probeUser() {
         return probe;
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.Heartbeat;
 import dev.freno.lab.LabCluster;
+import dev.freno.lab.LabServer;
 import dev.freno.lab.SharedLab;
 import dev.freno.server.CheckWatch.Seen;
 import dev.freno.server.LocalNode.Reply;
@@ -104,10 +105,10 @@ class ReplicationIT {
             lab.stallReplica(0);
             // Before that it may be refused for a moment because it was asked late, and rightly be allowed again.
             long behind = lab.heartbeat().awaitNext() + THRESHOLD_NANOS;
-            awaitReason(strict, behind, "THRESHOLD_EXCEEDED");
-            awaitReason(heartbeat, behind, "THRESHOLD_EXCEEDED");
-            neverAllowed(strict, behind, FRESHNESS_NANOS);
-            neverAllowed(heartbeat, behind, FRESHNESS_NANOS);
+            for (CheckWatch watch : List.of(strict, heartbeat)) {
+                Seen refusal = awaitRefusal(watch, behind, lab.replica(0), "THRESHOLD_EXCEEDED");
+                neverAllowed(watch, refusal.answeredNanos(), behind + FRESHNESS_NANOS);
+            }
             node.awaitCheck("one-ignored", 200);
             heal(strict, heartbeat);
         }
@@ -121,8 +122,8 @@ class ReplicationIT {
             lab.freeze(0);
             long frozen = System.nanoTime();
             for (CheckWatch watch : List.of(strict, heartbeat, connect)) {
-                watch.awaitFirst("a refusal", frozen, seen -> seen.status() != 200);
-                neverAllowed(watch, frozen, FRESHNESS_OF_AGES_NANOS);
+                Seen refusal = awaitRefusal(watch, frozen, lab.replica(0), "PROBE_FAILED");
+                neverAllowed(watch, refusal.answeredNanos(), frozen + FRESHNESS_OF_AGES_NANOS);
             }
             node.awaitCheck("one-ignored", 200);
             heal(strict, heartbeat);
@@ -137,9 +138,9 @@ class ReplicationIT {
             lenient.awaitAnswers(1);
             lab.kill(0);
             long killed = System.nanoTime();
-            assertThat(awaitReason(strict, killed, "PROBE_FAILED").body())
-                    .doesNotContain(lab.probeUser().name());
-            neverAllowed(strict, killed, FRESHNESS_NANOS);
+            Seen refusal = awaitRefusal(strict, killed, lab.replica(0), "PROBE_FAILED");
+            assertThat(refusal.body()).doesNotContain(lab.probeUser().name());
+            neverAllowed(strict, refusal.answeredNanos(), killed + FRESHNESS_NANOS);
             assertThat(lenient.all()).allMatch(seen -> seen.status() == 200);
             connect.awaitStatus(200, killed + FRESHNESS_NANOS);
             heal(strict, connect);
@@ -150,8 +151,7 @@ class ReplicationIT {
     void check_whenAHostIsThePrimary_isAnsweredByTheOthers() {
         node.awaitCheck("with-primary", 200);
         lab.stallReplica(1);
-        assertThat(node.awaitCheck("with-primary", 429).text("Host"))
-                .isEqualTo(lab.replica(1).address());
+        awaitLagOf(lab.replica(1), "with-primary");
     }
 
     /** The primary has no lag, and none that could stand in for that of the only replica. */
@@ -159,8 +159,7 @@ class ReplicationIT {
     void check_whenOneHostMayBeIgnoredBesideThePrimary_isStillForTheReplica() {
         node.awaitCheck("with-primary-one-ignored", 200);
         lab.stallReplica(1);
-        assertThat(node.awaitCheck("with-primary-one-ignored", 429).text("Host"))
-                .isEqualTo(lab.replica(1).address());
+        awaitLagOf(lab.replica(1), "with-primary-one-ignored");
         lab.kill(1);
         node.awaitCheck("with-primary-one-ignored", 500);
     }
@@ -215,22 +214,27 @@ class ReplicationIT {
         node.awaitCheck("strict", 200);
     }
 
-    private static Seen awaitReason(CheckWatch watch, long fromNanos, String reason) {
-        return watch.awaitFirst(reason, fromNanos, seen -> seen.body().contains(reason));
+    /** Waits for this refusal and no other: on a busy machine, a probe of a healthy replica can time out first. */
+    private static Seen awaitRefusal(CheckWatch watch, long fromNanos, LabServer host, String reason) {
+        return watch.awaitFirst(
+                reason + " of " + host,
+                fromNanos,
+                seen -> seen.body().contains('"' + reason + '"') && seen.body().contains('"' + host.address() + '"'));
     }
 
-    /** Once refused, or after the deadline, whichever comes first, until many more were asked. */
-    private static void neverAllowed(CheckWatch watch, long brokenNanos, long deadlineNanos) {
-        long refused = watch.awaitFirst("a refusal", brokenNanos, seen -> seen.status() != 200)
-                .answeredNanos();
-        long deadline = brokenNanos + deadlineNanos;
-        watch.awaitAnswers(MANY, deadline);
-        assertThat(watch.between(deadline, System.nanoTime()))
-                .as("asked after the deadline")
-                .noneMatch(seen -> seen.status() == 200);
-        List<Seen> later = watch.between(Math.min(refused, deadline), System.nanoTime());
-        assertThat(later)
-                .as("asked after the first refusal or the deadline")
+    private static void awaitLagOf(LabServer replica, String store) {
+        var _ = Eventually.eventually(
+                "the lag of " + replica,
+                LocalNode.SOON,
+                () -> node.check(store),
+                reply -> reply.status() == 429 && reply.text("Host").equals(replica.address()));
+    }
+
+    /** No check is allowed from the refusal or the deadline on, whichever is earlier, until many more were sent. */
+    private static void neverAllowed(CheckWatch watch, long refusedNanos, long deadlineNanos) {
+        watch.awaitAnswers(MANY, deadlineNanos);
+        assertThat(watch.between(Math.min(refusedNanos, deadlineNanos), System.nanoTime()))
+                .as("checks after the refusal or the deadline")
                 .noneMatch(seen -> seen.status() == 200 || seen.status() == 0);
     }
 

@@ -72,6 +72,8 @@
     <!-- Tags of the integration tests that run; empty for all. -->
     <it.groups/>
     <it.excludedGroups>mysql | patient</it.excludedGroups>
+    <!-- What tests log goes to CLASS-output.txt beside their reports, so that the console shows only results. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- How many classes of unit tests run side by side, in one process. -->
     <test.threads>8</test.threads>
     <!-- How many processes run a module's integration tests side by side; each takes up to half a gigabyte. Four are as much as two cores
@@ -517,7 +519,7 @@
 
   <profiles>
     <profile>
-      <!-- Also the patient tests, and the short ones against a real MySQL, which is in this directory: see CONTRIBUTING.md. -->
+      <!-- Also the patient tests, and those against a real MySQL, which is in this directory: see CONTRIBUTING.md. -->
       <id>with-mysql</id>
       <activation>
         <property>
@@ -529,7 +531,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- All of them, and no others. -->
+      <!-- Only the tests against a real MySQL. -->
       <id>mysql</id>
       <properties>
         <it.groups>mysql</it.groups>

@@ -2,6 +2,7 @@ package dev.freno.cli;
 
 import dev.freno.cli.NodeClient.NoAnswerException;
 import dev.freno.cli.NodeClient.NodeAnswer;
+import dev.freno.cli.watch.ServedDatabase;
 import dev.freno.server.CertificateWatch;
 import dev.freno.server.Features;
 import dev.freno.server.config.ConfigLoader;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,43 +40,88 @@ final class ConfigCommand extends CommandGroup {
     /** One of the files that {@code serve} reads without being told. */
     private static final String USUAL = "conf/freno.conf.json";
 
+    private static final String STANDARD_OUTPUT = "-";
+
     private static final Duration RELOAD_LIMIT = Duration.ofSeconds(20);
     private static final int POLL_MILLIS = 50;
 
-    @Command(description = "Write a commented configuration to start from. An existing file is not changed.")
+    @Command(
+            description = {
+                "Write a commented configuration to start from. An existing file is not changed.",
+                "With --database, it has that primary and the replicas that freno finds there."
+            },
+            sortOptions = false)
     int init(
             @Parameters(
                             paramLabel = "FILE",
                             defaultValue = USUAL,
                             description = "File to write, - for standard output (default: ${DEFAULT-VALUE}).")
                     String file,
+            @Mixin WatchFlags database,
             @Mixin HelpFlag asked)
             throws InterruptedException {
-        return call(() -> {
-            String template;
-            try (InputStream in = ConfigCommand.class.getResourceAsStream("freno.conf.json")) {
-                template = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
-            }
-            if (file.equals("-")) {
-                out().print(template);
-                return FINE;
-            }
-            try {
-                Path path = Path.of(file);
-                Files.createDirectories(path.toAbsolutePath().resolveSibling(""));
-                Files.writeString(path, template, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            } catch (FileAlreadyExistsException e) {
-                return failed(FAILED, e.getFile() + " exists, and stays as it is");
-            } catch (IOException e) {
-                return failed(FAILED, "cannot write " + file + ": " + e);
-            }
+        CommandLine line = Objects.requireNonNull(spec.subcommands().get("init"));
+        return call(() -> database.isGiven(line) ? initFromDatabase(file, database, line) : initFromTemplate(file));
+    }
+
+    private int initFromTemplate(String file) throws IOException {
+        write(file, template());
+        if (!file.equals(STANDARD_OUTPUT)) {
             out().println("Wrote " + file + ". The database in it is 127.0.0.1:3306:");
             out().println("put your replicas there, and an account. Then:");
-            out().println("  " + Freno.name() + " config check " + file);
-            out().println("  " + Freno.name() + " serve" + (file.equals(USUAL) ? "" : " --config " + file));
-            out().println("  curl -i localhost:9777/check/my-job/mysql/main1");
+            printNextSteps(file, "mysql/main1");
+        }
+        return FINE;
+    }
+
+    private int initFromDatabase(String file, WatchFlags flags, CommandLine line) throws IOException {
+        LogLevels.quiet();
+        WatchFlags.Found found = flags.find(line);
+        try (ServedDatabase store = found.store()) {
+            if (!store.problems().isEmpty()) {
+                throw new IOException(String.join("\n", store.problems())
+                        + "\nNothing was written, because the store would lack a replica.");
+            }
+            FoundConfiguration configuration = new FoundConfiguration(found.database(), store, System.getenv());
+            write(file, configuration.fill(template()));
+            if (file.equals(STANDARD_OUTPUT)) {
+                configuration.notes().forEach(note -> tell("note: " + note));
+                return FINE;
+            }
+            show(store.title() + "\n" + store.describeReplicas());
+            configuration.notes().forEach(this::show);
+            out().println("Wrote " + file + ". Then:");
+            printNextSteps(file, DatabaseService.path(store.key()));
             return FINE;
-        });
+        }
+    }
+
+    private static String template() throws IOException {
+        try (InputStream in = ConfigCommand.class.getResourceAsStream("freno.conf.json")) {
+            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private void write(String file, String text) throws IOException {
+        if (file.equals(STANDARD_OUTPUT)) {
+            out().print(text);
+            return;
+        }
+        try {
+            Path path = Path.of(file);
+            Files.createDirectories(path.toAbsolutePath().resolveSibling(""));
+            Files.writeString(path, text, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException(e.getFile() + " exists, and stays as it is", e);
+        } catch (IOException e) {
+            throw new IOException("cannot write " + file + ": " + e, e);
+        }
+    }
+
+    private void printNextSteps(String file, String store) {
+        out().println("  " + Freno.name() + " config check " + file);
+        out().println("  " + Freno.name() + " serve" + (file.equals(USUAL) ? "" : " --config " + file));
+        out().println("  curl -i localhost:9777/check/my-job/" + store);
     }
 
     @Command(

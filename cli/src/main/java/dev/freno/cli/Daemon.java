@@ -8,6 +8,7 @@ import dev.freno.server.config.GroupSettings;
 import dev.freno.server.config.NodeConfig;
 import java.io.PrintWriter;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,11 @@ final class Daemon {
 
     /** Blocks until the node can go on no longer; to be called once. The exit code: a stop by a signal never returns. */
     int run(PrintWriter err) {
+        return run(err, (_, _) -> {});
+    }
+
+    /** Like {@link #run(PrintWriter)}, and calls back once the node answers HTTP. */
+    int run(PrintWriter err, BiConsumer<FrenoServer, ConfigReload> onStart) {
         LOG.info("starting {}", BuildInfo.read());
         if (config.group() instanceof GroupSettings.Raft raft) {
             LOG.info("the rules are kept in {}", raft.dataDir());
@@ -52,7 +58,9 @@ final class Daemon {
         try {
             FrenoServer started = FrenoServer.start(config, this::cannotGoOn);
             server = started;
-            reload = started.follow(files);
+            ConfigReload following = started.follow(files);
+            reload = following;
+            onStart.accept(started, following);
             SystemdWatchdog.start(System.getenv(), config.web().host(), started.port());
             broken.await();
         } catch (StartException e) {

@@ -1,28 +1,69 @@
 package dev.freno.cli;
 
+import dev.freno.cli.watch.ServedDatabase;
 import dev.freno.server.ConfigReload;
+import dev.freno.server.Features;
+import dev.freno.server.config.ConfigLoader;
 import dev.freno.server.config.ConfigLoader.ConfigResult;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.ConfigLoader.Overrides;
 import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.Problem;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
-@Command(description = "Run a node: watch the configured stores and answer checks.", sortOptions = false)
+@Command(
+        description = {
+            "Run a node: watch databases and answer checks.",
+            "With --database, the node needs no file: it finds the replicas, listens on 127.0.0.1:9777, and keeps its rules in memory."
+        },
+        sortOptions = false)
 final class ServeCommand extends FrenoCommand {
+    private static final int DATABASE_PORT = 9777;
+
+    @Mixin
+    private WatchFlags database = new WatchFlags();
+
+    @Option(
+            names = "--http-host",
+            paramLabel = "ADDRESS",
+            description = "With --database: address for HTTP, 0.0.0.0 for all interfaces (default: 127.0.0.1).")
+    private String httpHost = "127.0.0.1";
+
     @Mixin
     private Flags flags = new Flags();
 
     @Override
-    int run() {
-        return flags.serve(spec.commandLine());
+    int run() throws IOException {
+        CommandLine line = spec.commandLine();
+        return database.isGiven(line, "--http-host") ? serveDatabase(line) : flags.serve(line);
+    }
+
+    private int serveDatabase(CommandLine line) throws IOException {
+        WatchFlags.refuse(
+                line,
+                Stream.of("--config", "--raft-bind", "--raft-nodes", "--raft-datadir", "--force-leadership"),
+                "not with --database, whose node has no files and no group. 'freno config init --database URL' writes a configuration");
+        NodeConfig node;
+        try {
+            int port = flags.httpPort == null || flags.httpPort == 0 ? DATABASE_PORT : flags.httpPort;
+            node = ConfigLoader.inMemory(httpHost, port, Features.PLUGINS);
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(line, String.valueOf(wrong.getMessage()), wrong);
+        }
+        flags.setLogLevel();
+        try (ServedDatabase served = database.find(line).store()) {
+            return new DatabaseService(node, served, this::show).run(flags.stack, line.getErr());
+        }
     }
 
     /** The flags that the original has, as one set for the command itself and for {@code serve}. */
@@ -85,8 +126,7 @@ final class ServeCommand extends FrenoCommand {
                 description = "Show the stack trace if the node does not start.")
         private boolean stack;
 
-        /** Serves until told to stop; the exit code. */
-        int serve(CommandLine line) {
+        private void setLogLevel() {
             if (quiet) {
                 LogLevels.quiet();
             } else if (debug) {
@@ -94,6 +134,11 @@ final class ServeCommand extends FrenoCommand {
             } else {
                 LogLevels.normal();
             }
+        }
+
+        /** Serves the configured stores until the process is stopped. Returns the exit code if the node fails. */
+        int serve(CommandLine line) {
+            setLogLevel();
             NodeConfig configuration = load(line);
             if (configuration == null) {
                 return FAILED;
@@ -110,7 +155,9 @@ final class ServeCommand extends FrenoCommand {
                 line.getErr()
                         .println("warning: no stores are configured; "
                                 + (read.isEmpty()
-                                        ? "'" + Freno.name() + " config init' writes a configuration to start from"
+                                        ? "'" + Freno.name()
+                                                + " config init' writes a configuration to start from, and '"
+                                                + Freno.name() + " serve --database URL' needs none"
                                         : "add them to " + read.getLast()));
             }
             ConfigReload.Files files =

@@ -6,6 +6,7 @@ import dev.freno.cli.Comparison.ComparedAnswer;
 import dev.freno.cli.Comparison.Level;
 import dev.freno.core.check.Reason;
 import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
 import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.PeerAbout;
 import dev.freno.server.group.PeerState;
@@ -52,7 +53,7 @@ class DocumentedOutputTest {
             "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // the same
             "http.md: $ printf 'get freno/mysql/main1\\r\\nquit\\r\\n' | nc memcache1 11211",
             "clients.md: freno: archiver must wait on main1: Threshold exceeded (replica-2:3306)",
-            "start.md: freno: archiver must wait on main1: held by the rule for archiver (first trial)",
+            "start.md: freno: archiver must wait on shop: held by the rule for archiver (first trial)",
             "alerts.md: http://freno.example.com:9777/alert/archiver?store=main1&for=15m",
             "architecture.md: config ─► sources ─► stores ─────────────► check ─► http ─► client",
             "migrating.md: backend freno",
@@ -73,7 +74,8 @@ class DocumentedOutputTest {
     }
 
     private enum Shown {
-        STATUS_WITH_HOSTS("start.md", "main1 takes writes.", DocumentedOutputTest::statusWithHosts),
+        SERVE_DATABASE("start.md", "shop on db1 (MariaDB 11.4)", DocumentedOutputTest::serveDatabase),
+        STATUS_WITH_HOSTS("start.md", "shop takes writes.", DocumentedOutputTest::statusWithHosts),
         STATUS("on-call.md", "$ freno status", DocumentedOutputTest::status),
         EXPLAIN("on-call.md", "$ freno explain --app archiver --store main1", DocumentedOutputTest::explain),
         THROTTLE(
@@ -176,13 +178,23 @@ class DocumentedOutputTest {
         return outcome.out();
     }
 
+    /** {@code ServeDatabaseIT} checks the first two lines, which come from a database. */
+    private String serveDatabase() {
+        return DatabaseService.greeting(
+                        "shop on db1 (MariaDB 11.4)",
+                        "Watching replicas db2 and db3, limit 1 s of lag",
+                        "http://127.0.0.1:9777",
+                        new StoreKey("mysql", "shop"))
+                + "\n";
+    }
+
     private String statusWithHosts() {
         try (FakeFreno node = FakeFreno.ours().says("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
-                 "Stores": [{"Name": "mysql/main1", "Short": "main1", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.012,
+                 "Stores": [{"Name": "mysql/shop", "Short": "shop", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.012,
                              "Load": 0.012, "Waiting": [],
-                             "Hosts": [{"Name": "replica1.example.com:3306", "Value": 0.012},
-                                       {"Name": "replica2.example.com:3307", "Value": 0.009}]}]}""")) {
+                             "Hosts": [{"Name": "db2:3306", "Value": 0.012},
+                                       {"Name": "db3:3306", "Value": 0.009}]}]}""")) {
             return run(node, "status", "--hosts");
         }
     }

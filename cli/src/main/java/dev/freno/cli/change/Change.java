@@ -1,5 +1,6 @@
 package dev.freno.cli.change;
 
+import dev.freno.cli.watch.WatchOptions;
 import dev.freno.client.change.plan.Task;
 import dev.freno.core.store.InstanceKey;
 import java.nio.charset.StandardCharsets;
@@ -89,13 +90,8 @@ public record Change(Task task, String name, Guard guard, Pace pace) {
             List<InstanceKey> replicas,
             boolean ignoresReplicas,
             List<String> ignored,
-            @Nullable Double maxBusy) {
-
-        /** The greatest lag in seconds. */
-        double maxLagSeconds() {
-            return maxLag.toMillis() / 1e3;
-        }
-    }
+            @Nullable Double maxBusy)
+            implements WatchOptions {}
 
     /**
      * How long things may take.

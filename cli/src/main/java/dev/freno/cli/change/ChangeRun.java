@@ -3,6 +3,7 @@ package dev.freno.cli.change;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Terminal;
+import dev.freno.cli.watch.ServerRoles;
 import dev.freno.client.Answer;
 import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;

@@ -4,33 +4,28 @@ import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.Right;
 import dev.freno.cli.terminal.Words;
+import dev.freno.cli.watch.Replicas;
+import dev.freno.cli.watch.StoreDefinition;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.Features;
 import dev.freno.server.PrivateNode;
-import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.StoreConfig;
 import dev.freno.server.events.Event;
-import dev.freno.server.net.JsonWriter;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The database of a job, watched by a node in this process for as long as the job runs. */
 final class WatchedDatabase implements AutoCloseable {
     private static final String NAME = "main";
-
-    /** Of a server that has no replicas to protect, how many sessions may work at a time. */
-    private static final int BUSY = 40;
 
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(5);
     private static final Duration LOOK = Duration.ofMillis(20);
@@ -67,8 +62,8 @@ final class WatchedDatabase implements AutoCloseable {
                             ? guard.ignoresReplicas() || !guard.ignored().isEmpty()
                                     ? "Watching no replicas"
                                     : "No replicas"
-                            : "Watching " + names(replicas.names()) + ", limit " + Words.number(guard.maxLagSeconds())
-                                    + " s of lag");
+                            : "Watching " + Replicas.enumerate(replicas.names()) + ", limit "
+                                    + Words.number(guard.maxLagSeconds()) + " s of lag");
             return new WatchedDatabase(database, guard, replicas, say);
         }
     }
@@ -91,17 +86,6 @@ final class WatchedDatabase implements AutoCloseable {
         }
     }
 
-    private static String names(List<String> replicas) {
-        List<String> shown = replicas.stream()
-                .map(name -> name.replaceFirst(":(3306|5432)$", ""))
-                .toList();
-        return (shown.size() == 1 ? "replica " : "replicas ")
-                + (shown.size() == 1
-                        ? shown.getFirst()
-                        : shown.subList(0, shown.size() - 1).stream().collect(Collectors.joining(", ")) + " and "
-                                + shown.getLast());
-    }
-
     /**
      * Starts the node, and waits for its first answer.
      *
@@ -117,19 +101,14 @@ final class WatchedDatabase implements AutoCloseable {
         DatabaseUrl url = database.url();
         this.store = url.kind().store() + "/" + NAME;
         CompletableFuture<String> refusal = new CompletableFuture<>();
-        this.node = PrivateNode.start(
-                ConfigLoader.stores(configuration(url, guard, replicas.logins()), Map.of(), Features.PLUGINS).stream()
-                        .map(database::withLogins)
-                        .toList(),
-                event -> {
-                    if (event instanceof Event.HostFails fails
-                            && fails.failure().isRefusal()) {
-                        refusal.complete(fails.host()
-                                + " refuses the login of the watcher in this process, but not that of the job: "
-                                + fails.detail());
-                    }
-                    warn(event, warnings);
-                });
+        this.node = PrivateNode.start(List.of(defineStore(database, guard, replicas.logins())), event -> {
+            if (event instanceof Event.HostFails fails && fails.failure().isRefusal()) {
+                refusal.complete(fails.host()
+                        + " refuses the login of the watcher in this process, but not that of the job: "
+                        + fails.detail());
+            }
+            warn(event, warnings);
+        });
         String refused = firstRefusal(refusal, guard.app());
         if (!refused.isEmpty()) {
             node.close();
@@ -162,53 +141,31 @@ final class WatchedDatabase implements AutoCloseable {
         }
     }
 
-    /** The value of {@code Stores} in a configuration. */
-    private static String configuration(DatabaseUrl url, Change.Guard guard, List<InstanceKey> replicas) {
-        boolean isMySql = url.kind() == DatabaseUrl.Kind.MYSQL;
-        boolean hasReplicas = !replicas.isEmpty();
-        JsonWriter json = JsonWriter.object()
-                .openObject(url.kind().section)
-                .put("User", url.user())
-                .put("ThrottleThreshold", guard.maxLagSeconds());
-        json.openObject("Clusters").openObject(NAME);
+    private static StoreConfig defineStore(Database database, Change.Guard guard, List<InstanceKey> replicas) {
+        boolean isMySql = database.url().kind() == DatabaseUrl.Kind.MYSQL;
+        // A MySQL store names its primary instead of listing it, because the primary can replicate from another one.
+        List<InstanceKey> hosts = isMySql && !replicas.isEmpty()
+                ? replicas
+                : Stream.concat(Stream.of(database.url().server()), replicas.stream())
+                        .toList();
+        StoreDefinition store = new StoreDefinition(database, NAME, hosts, guard);
         if (isMySql) {
-            json.put("Primary", url.server().toString()); // it can replicate from another primary
-        } else {
-            json.put("Database", url.database());
+            store.withFixedPrimary();
+            if (replicas.isEmpty()) {
+                store.withLoadMetric();
+            } else {
+                store.withMetric("lag");
+            }
+        } else if (guard.ignoresReplicas()) {
+            store.withMetric("lag", "Watch", true); // so that the store gets no metric standbys
+        } else if (replicas.isEmpty()) {
+            store.withMetric("standbys");
         }
-        json.openObject("Metrics");
-        if (isMySql && hasReplicas) {
-            json.openObject("lag").closeObject();
-        } else if (isMySql) {
-            json.openObject("load")
-                    .put("MetricQuery", "threads-running")
-                    .put("ThrottleThreshold", BUSY)
-                    .put("Watch", guard.ignored().contains("load"))
-                    .closeObject();
-        } else if (!hasReplicas && !guard.ignoresReplicas()) {
-            json.openObject("standbys").closeObject();
-        } else if (!hasReplicas) {
-            json.openObject("lag").put("Watch", true).closeObject(); // so that the store gets no metric standbys
+        Double maxBusy = guard.maxBusy();
+        if (maxBusy != null) {
+            store.withMetric("busy", "MetricQuery", "busy").withMetric("busy", "ThrottleThreshold", maxBusy);
         }
-        if (guard.maxBusy() != null) {
-            json.openObject("busy")
-                    .put("MetricQuery", "busy")
-                    .put("ThrottleThreshold", guard.maxBusy())
-                    .closeObject();
-        }
-        json.closeObject();
-        List<String> ignored = guard.ignored().stream()
-                .flatMap(name -> Stream.of("=" + name, "=slot." + name, "=standby." + name))
-                .toList();
-        json.put("IgnoreHosts", ignored).openObject("StaticHostsSettings");
-        List<String> hosts = replicas.stream().map(InstanceKey::toString).toList();
-        json.put(
-                "Hosts", isMySql && hasReplicas ? hosts : withFirst(url.server().toString(), hosts));
-        return json.line().toString();
-    }
-
-    private static List<String> withFirst(String first, List<String> others) {
-        return Stream.concat(Stream.of(first), others.stream()).toList();
+        return store.toStore();
     }
 
     /**
@@ -225,7 +182,8 @@ final class WatchedDatabase implements AutoCloseable {
             Replicas present = Replicas.of(database, connection, guard);
             List<String> added = present.joinedSince(replicas);
             if (!added.isEmpty()) {
-                return names(added) + " joined while the job was running, and only the next run watches it."
+                return Replicas.enumerate(added)
+                        + " joined while the job was running, and only the next run watches it."
                         + " Run the same command again";
             } else if (present.hasUnwatchedSince(replicas)) {
                 return "a replica joined while the job was running, and cannot be watched: "

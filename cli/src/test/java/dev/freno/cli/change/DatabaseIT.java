@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.watch.Replicas;
+import dev.freno.cli.watch.ServerRoles;
 import dev.freno.client.change.sql.Sessions;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;

@@ -2,6 +2,7 @@ package dev.freno.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.cli.watch.Replicas;
 import dev.freno.core.reading.FailureKind;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;

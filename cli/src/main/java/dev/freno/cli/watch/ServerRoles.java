@@ -1,4 +1,4 @@
-package dev.freno.cli.change;
+package dev.freno.cli.watch;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Rows that are deleted on a replica alone stop its replication sooner or later, and what does not replicate is never
  * behind.
  */
-final class ServerRoles {
+public final class ServerRoles {
     private static final String STANDBY = "SELECT pg_is_in_recovery()";
     private static final String CLUSTER = "SELECT system_identifier FROM pg_control_system()";
     private static final String SENDER =
@@ -47,19 +47,25 @@ final class ServerRoles {
      *
      * @throws IOException if one of them has another role, with what to write instead
      */
-    static void require(Database database, Change.Guard guard) throws SQLException, IOException {
+    public static void require(Database database, WatchOptions options) throws SQLException, IOException {
         try (Connection connection = database.connect()) {
             if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
                 requirePostgreSqlPrimary(database, connection);
             } else {
-                requireMySqlPrimary(database, connection, guard.ignored());
+                requireMySqlPrimary(database, connection, options.ignored());
             }
-            for (InstanceKey replica : guard.replicas()) {
-                if (!Replicas.isNamed(replica, guard.ignored())) {
+            for (InstanceKey replica : options.replicas()) {
+                if (!Replicas.isNamed(replica, options.ignored())) {
                     requireReplica(database, connection, replica);
                 }
             }
         }
+    }
+
+    /** Whether a MySQL or MariaDB server has a replication source, or the account may not find that out. */
+    static boolean mayHaveSource(Connection connection) throws SQLException {
+        List<Source> sources = sources(connection);
+        return sources == null || !sources.isEmpty();
     }
 
     private static void requirePostgreSqlPrimary(Database database, Connection connection)

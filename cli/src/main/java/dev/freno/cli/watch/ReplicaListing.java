@@ -1,0 +1,159 @@
+package dev.freno.cli.watch;
+
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.Right;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.core.store.InstanceKey;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The replicas that are connected to a MySQL or MariaDB server, as that server lists them. Immutable.
+ *
+ * @param problem for {@link Outcome#REFUSED} and {@link Outcome#MAYBE_REPLICAS}, why the replicas cannot be listed and what
+ *     to do, as the rest of a sentence that begins with the server's name; otherwise empty
+ */
+record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
+    private static final int VALIDATION_SECONDS = 5;
+
+    /** ER_HOST_NOT_PRIVILEGED: no account at all may log in from freno's machine. */
+    private static final int HOST_NOT_ALLOWED = 1130;
+
+    private static final String GROUP_MEMBERS =
+            "SELECT member_id FROM performance_schema.replication_group_members WHERE member_id <> ''";
+
+    private static final String DUMP_THREADS =
+            "SELECT host FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'";
+
+    enum Outcome {
+        /** {@code SHOW REPLICAS} has returned the replicas, possibly none. */
+        LISTED,
+        /** MariaDB's {@code Slaves_connected} is 0. Any account may read it, so the right to list is still unknown. */
+        NONE_CONNECTED,
+        /** The server has replicas that freno cannot list. */
+        REFUSED,
+        /** The account may not list the replicas, and MySQL does not report whether there are any. */
+        MAYBE_REPLICAS
+    }
+
+    /**
+     * One row of {@code SHOW REPLICAS}.
+     *
+     * @param host empty if the replica has no {@code report_host}
+     */
+    record Entry(String serverId, String host, int port) {
+        /** Names the replica if its address is unknown. {@code --ignore} and {@code freno skip-host} take this name. */
+        String placeholder() {
+            return placeholder(serverId);
+        }
+
+        static String placeholder(String serverId) {
+            return "server-id-" + serverId;
+        }
+
+        /** Where the replica may be. Without {@code report_host}, each host that reads the binary log is a candidate. */
+        List<InstanceKey> candidateAddresses(Connection source) throws SQLException {
+            List<String> hosts = !host.isEmpty()
+                    ? List.of(host)
+                    : Sql.rows(source, DUMP_THREADS).stream()
+                            .map(row -> row.getOrDefault("host", "").replaceFirst(":\\d+$", ""))
+                            .distinct()
+                            .toList();
+            List<InstanceKey> addresses = new ArrayList<>();
+            for (String candidate : hosts) {
+                try {
+                    addresses.add(new InstanceKey(candidate, port));
+                } catch (IllegalArgumentException noHostName) {
+                    // report_host can be any text. The replica then counts as one whose address is unknown.
+                }
+            }
+            return addresses;
+        }
+    }
+
+    /** Lists the replicas of the server at the other end of the connection. */
+    static ReplicaListing read(Database database, Connection source) throws SQLException {
+        boolean isMariaDb = Database.isMariaDb(source);
+        String groupProblem = isMariaDb ? "" : findGroupProblem(source);
+        if (!groupProblem.isEmpty()) {
+            return new ReplicaListing(Outcome.REFUSED, List.of(), groupProblem);
+        }
+        String count = isMariaDb ? Database.value(source, "SHOW GLOBAL STATUS LIKE 'Slaves_connected'") : "";
+        if (count.equals("0")) {
+            return new ReplicaListing(Outcome.NONE_CONNECTED, List.of(), "");
+        }
+        try {
+            List<Map<String, String>> rows = isMariaDb
+                    ? Sql.rows(source, "SHOW SLAVE HOSTS")
+                    : Database.rows(source, "SHOW REPLICAS", "SHOW SLAVE HOSTS");
+            return new ReplicaListing(
+                    Outcome.LISTED,
+                    rows.stream().map(row -> toEntry(row, database)).toList(),
+                    "");
+        } catch (SQLException refused) {
+            if (!source.isValid(VALIDATION_SECONDS)) {
+                throw refused;
+            }
+            return new ReplicaListing(
+                    count.isEmpty() ? Outcome.MAYBE_REPLICAS : Outcome.REFUSED,
+                    List.of(),
+                    (count.isEmpty() ? "may have replicas" : "has " + Replicas.counted(Integer.parseInt(count)))
+                            + ", and '" + database.url().user() + "' may not ask which: "
+                            + database.grant(source, Right.LIST_REPLICAS));
+        }
+    }
+
+    private static Entry toEntry(Map<String, String> row, Database database) {
+        int port = Integer.parseInt(row.getOrDefault("port", "0"));
+        return new Entry(
+                row.getOrDefault("server_id", ""),
+                row.getOrDefault("host", ""),
+                port == 0 ? database.url().kind().port() : port);
+    }
+
+    /** {@code SHOW REPLICAS} does not list the members of group replication. Returns empty if there are no others. */
+    private static String findGroupProblem(Connection source) throws SQLException {
+        try {
+            int members = Sql.rows(source, GROUP_MEMBERS).size();
+            return members > 1 ? "is in a group of " + members + " servers: name the others with --replica" : "";
+        } catch (SQLException refused) {
+            // Every account may read the variable, which does not exist without the plugin.
+            return Database.value(source, Database.GROUP).isEmpty()
+                    ? ""
+                    : "is in a group, and the account may not ask for its members: name the others with --replica";
+        }
+    }
+
+    /** Logs in to an address, and returns the {@code server_id} of the server that answers there. */
+    static String readServerId(Database database, InstanceKey address) throws SQLException {
+        try (Connection server = database.connect(address)) {
+            return Sql.text(server, "SELECT @@server_id");
+        }
+    }
+
+    /** Describes a failed login to a replica: the address, the error, and the {@code GRANT} if the account is refused. */
+    static String describeFailure(Database database, Connection source, InstanceKey address, SQLException failure)
+            throws SQLException {
+        String error = String.valueOf(failure.getMessage())
+                .lines()
+                .findFirst()
+                .orElse("")
+                .replaceFirst("^\\(conn=-?\\d+\\) ", "");
+        boolean isRefused = Database.isLogin(failure) || failure.getErrorCode() == HOST_NOT_ALLOWED;
+        return address + " (" + error
+                + (isRefused
+                        ? ". Create the account on that replica, and run there: "
+                                + database.grant(source, Right.READ_POSITION)
+                        : "")
+                + ")";
+    }
+
+    /** How to let freno find the address of a replica. */
+    static String adviseOnAddresses(Database database, Connection source) throws SQLException {
+        return "set report_host and report_port on each replica, name them with --replica, or let freno see their"
+                + " connections: " + database.grant(source, Right.SEE_SESSIONS);
+    }
+}

@@ -1,0 +1,257 @@
+package dev.freno.cli.watch;
+
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.Right;
+import dev.freno.cli.watch.ReplicaListing.Entry;
+import dev.freno.cli.watch.ReplicaListing.Outcome;
+import dev.freno.core.store.InstanceKey;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps track of the replicas of a MySQL or MariaDB primary while the service runs. It lists the replicas of every known
+ * server, so it also finds replicas of replicas, and those of a promoted replica after a failover.
+ *
+ * <p>A replica is never forgotten. {@code SHOW REPLICAS} lists only connected replicas, and a replica that has
+ * disconnected is the one that falls behind.
+ *
+ * <p>Not thread-safe. {@link #refresh} blocks for some seconds for each server that does not answer.
+ */
+final class ReplicaTracker implements AutoCloseable {
+    /** The host that stands for all replicas that a server does not let freno list. */
+    private static final String UNLISTED = "unlisted-replicas";
+
+    private final Database database;
+    private final WatchOptions options;
+    private final TrackedServer primary;
+
+    /** The database's address first, then the replicas in the order in which they were found. */
+    private final Map<InstanceKey, TrackedServer> servers = new LinkedHashMap<>();
+
+    /** The listed replicas that freno has not logged in to, by {@code server_id}. */
+    private final Map<String, Unwatchable> unwatchable = new TreeMap<>();
+
+    /** When to look again for a listed replica that does not answer at a known address, by {@code server_id}. */
+    private final Map<String, RetryTimer> searches = new HashMap<>();
+
+    /** Why the replicas of a server cannot be listed, as a sentence, by the server's address. */
+    private final Map<InstanceKey, String> listingProblems = new TreeMap<>();
+
+    /**
+     * What the tracker knows.
+     *
+     * @param replicas the addresses of the replicas that freno can watch, connected or not
+     * @param unwatchable a name for each other replica, with the reason why freno cannot watch it
+     */
+    record Found(List<InstanceKey> replicas, Map<InstanceKey, String> unwatchable) {}
+
+    private record Unwatchable(InstanceKey name, String reason) {}
+
+    ReplicaTracker(Database database, WatchOptions options) {
+        this.database = database;
+        this.options = options;
+        this.primary = new TrackedServer(database, database.url().server(), "");
+        servers.put(primary.address(), primary);
+    }
+
+    /**
+     * Finds the replicas for the first time, including replicas of replicas.
+     *
+     * @throws SQLException if the primary cannot be asked
+     */
+    Found start() throws SQLException {
+        searchUnanswered(primary, list(primary), new HashSet<>(Set.of(primary.serverId())));
+        Found before;
+        Found latest = found();
+        do {
+            before = latest;
+            latest = refresh();
+        } while (latest.replicas().size() > before.replicas().size());
+        return latest;
+    }
+
+    /** Lists the replicas of each server once, and logs in to those that are new. */
+    Found refresh() {
+        Map<TrackedServer, ReplicaListing> listings = new LinkedHashMap<>();
+        Set<String> answeringIds = new HashSet<>();
+        for (TrackedServer server : servers.values()) {
+            try {
+                if (server.isDue()) {
+                    listings.put(server, list(server));
+                    answeringIds.add(server.serverId());
+                }
+            } catch (SQLException failed) {
+                server.reconnectLater(); // the node reports this server, because it probes the server too
+            }
+        }
+        unwatchable.keySet().removeAll(answeringIds);
+        searches.keySet().removeAll(answeringIds);
+        listings.forEach((server, listing) -> {
+            try {
+                searchUnanswered(server, listing, answeringIds);
+            } catch (SQLException failed) {
+                server.reconnectLater();
+            }
+        });
+        return found();
+    }
+
+    private ReplicaListing list(TrackedServer server) throws SQLException {
+        Connection connection = server.connection();
+        ReplicaListing listing = ReplicaListing.read(database, connection);
+        boolean isPrimary = server == primary;
+        String galera = isPrimary ? findGaleraProblem(connection) : "";
+        // A replica can have an account with fewer rights, and seldom has replicas of its own.
+        boolean isRefused =
+                listing.outcome() == Outcome.REFUSED || (isPrimary && listing.outcome() == Outcome.MAYBE_REPLICAS);
+        if (isRefused || !galera.isEmpty()) {
+            listingProblems.put(server.address(), server.address() + " " + (isRefused ? listing.problem() : galera));
+            server.reconnectLater();
+            return new ReplicaListing(Outcome.REFUSED, List.of(), listing.problem());
+        }
+        // Unlisted replicas that have merely disconnected go on holding jobs, as listed ones do.
+        if (listing.outcome() == Outcome.LISTED) {
+            listingProblems.remove(server.address());
+        }
+        server.recordSuccess();
+        return listing;
+    }
+
+    /** The other nodes of a Galera cluster are no replicas, but fall behind as replicas do. */
+    private static String findGaleraProblem(Connection connection) throws SQLException {
+        String nodes = Database.value(connection, "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'");
+        return nodes.matches("0?|1")
+                ? ""
+                : "is in a Galera cluster of " + nodes
+                        + " nodes: list them in a configuration file instead of --database";
+    }
+
+    /** Looks for the address of each listed replica that has not answered in this round. */
+    private void searchUnanswered(TrackedServer source, ReplicaListing listing, Set<String> answeringIds)
+            throws SQLException {
+        List<Entry> unanswered = listing.replicas().stream()
+                .filter(replica -> !answeringIds.contains(replica.serverId()))
+                .filter(replica -> !options.ignored().contains(replica.placeholder()))
+                .toList();
+        if (unanswered.stream().noneMatch(replica -> searchTimer(replica).isDue())) {
+            return;
+        }
+        Map<Entry, Unwatchable> notFound = new LinkedHashMap<>();
+        Set<InstanceKey> ignoredAddresses = new HashSet<>();
+        List<Entry> perhapsIgnored = new ArrayList<>();
+        for (Entry replica : unanswered) {
+            searchTimer(replica).postpone();
+            List<InstanceKey> candidates = replica.candidateAddresses(source.connection());
+            Unwatchable failure = search(replica, candidates, source.connection());
+            if (failure == null) {
+                answeringIds.add(replica.serverId());
+                unwatchable.remove(replica.serverId());
+            } else if (!isKnown(replica.serverId())) {
+                notFound.put(replica, failure);
+                List<InstanceKey> ignored =
+                        candidates.stream().filter(options::ignores).toList();
+                ignoredAddresses.addAll(ignored);
+                if (!ignored.isEmpty()) {
+                    perhapsIgnored.add(replica);
+                }
+            }
+        }
+        // freno does not log in to an ignored address, so it can only count: each such address explains one replica.
+        if (perhapsIgnored.size() <= ignoredAddresses.size()) {
+            perhapsIgnored.forEach(notFound::remove);
+            perhapsIgnored.forEach(replica -> unwatchable.remove(replica.serverId()));
+        }
+        // A replica keeps its first name, which an operator may have skipped.
+        notFound.forEach((replica, failure) -> unwatchable.merge(
+                replica.serverId(), failure, (earlier, latest) -> new Unwatchable(earlier.name(), latest.reason())));
+        if (!notFound.isEmpty()) {
+            source.close(); // so that the next search has the rights that were granted meanwhile
+        }
+    }
+
+    private RetryTimer searchTimer(Entry replica) {
+        return searches.computeIfAbsent(replica.serverId(), _ -> new RetryTimer());
+    }
+
+    /** Adds the replica if one of the addresses leads to it, and returns null. Otherwise returns why none does. */
+    private @Nullable Unwatchable search(Entry replica, List<InstanceKey> candidates, Connection source)
+            throws SQLException {
+        List<InstanceKey> untried = candidates.stream()
+                .filter(address -> !servers.containsKey(address) && !options.ignores(address))
+                .toList();
+        List<String> failures = new ArrayList<>();
+        for (InstanceKey address : untried) {
+            try {
+                if (!ReplicaListing.readServerId(database, address).equals(replica.serverId())) {
+                    continue;
+                }
+            } catch (SQLException refused) {
+                failures.add(ReplicaListing.describeFailure(database, source, address, refused));
+                continue;
+            }
+            if (!database.seesPosition(address)) {
+                return new Unwatchable(
+                        address,
+                        "the account may not read the replication status of " + address + ": "
+                                + database.grant(source, Right.READ_POSITION));
+            }
+            add(address, replica.serverId());
+            return null;
+        }
+        return new Unwatchable(
+                untried.size() == 1 && !failures.isEmpty() ? untried.getFirst() : placeholder(replica.placeholder()),
+                failures.isEmpty()
+                        ? "freno finds no address of the replica with server_id " + replica.serverId() + ": "
+                                + ReplicaListing.adviseOnAddresses(database, source)
+                        : "freno cannot log in to the replica with server_id " + replica.serverId() + " at "
+                                + String.join(" or ", failures));
+    }
+
+    /** Adds a replica. If it was known under another address, such as a pod before its restart, it has moved. */
+    private void add(InstanceKey address, String serverId) {
+        List<TrackedServer> moved = servers.values().stream()
+                .filter(server -> server != primary && server.serverId().equals(serverId))
+                .toList();
+        for (TrackedServer old : moved) {
+            old.close();
+            servers.remove(old.address());
+            listingProblems.remove(old.address());
+        }
+        servers.put(address, new TrackedServer(database, address, serverId));
+    }
+
+    private boolean isKnown(String serverId) {
+        return servers.values().stream().anyMatch(server -> server.serverId().equals(serverId));
+    }
+
+    private InstanceKey placeholder(String name) {
+        return new InstanceKey(name, database.url().kind().port());
+    }
+
+    private Found found() {
+        Map<InstanceKey, String> reasons = new TreeMap<>();
+        unwatchable.forEach((serverId, replica) -> {
+            // Another replica can have turned out to be at the address after which this one was named.
+            boolean isTaken = servers.containsKey(replica.name()) || reasons.containsKey(replica.name());
+            reasons.put(isTaken ? placeholder(Entry.placeholder(serverId)) : replica.name(), replica.reason());
+        });
+        if (!listingProblems.isEmpty() && !options.ignored().contains(UNLISTED)) {
+            reasons.put(placeholder(UNLISTED), String.join("; ", listingProblems.values()));
+        }
+        return new Found(servers.keySet().stream().skip(1).toList(), reasons);
+    }
+
+    @Override
+    public void close() {
+        servers.values().forEach(TrackedServer::close);
+    }
+}

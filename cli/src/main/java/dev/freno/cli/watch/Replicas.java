@@ -1,0 +1,180 @@
+package dev.freno.cli.watch;
+
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.postgresql.PostgresKind;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The replicas of a primary at one moment, as far as the account can find them. Immutable.
+ *
+ * @param connected the {@code server_id} of each replica that MySQL or MariaDB lists, watched or not
+ * @param names the names of the replicas that are watched
+ * @param logins the addresses at which freno logs in to watch them; empty if the primary reports their lag
+ * @param missing why some replicas cannot be watched, as the rest of a sentence that begins with the primary's name; empty
+ *     if all can be watched
+ */
+public record Replicas(Set<String> connected, List<String> names, List<InstanceKey> logins, String missing) {
+    /**
+     * Leaves out logical consumers, which are connected to a database, and programs that only copy the WAL. Without
+     * pg_monitor, {@code state} is null.
+     */
+    private static final String STANDBYS = """
+            SELECT application_name, host(client_addr) AS address, state FROM pg_stat_replication
+            WHERE (state IS NULL OR replay_lsn IS NOT NULL) AND pid IN (SELECT pid FROM pg_stat_activity WHERE datid IS NULL)
+            """;
+
+    /** Replicas that can all be watched. */
+    public static Replicas watched(List<String> names, List<InstanceKey> logins) {
+        return new Replicas(Set.of(), names, logins, "");
+    }
+
+    /** Replicas that cannot even be listed. */
+    public static Replicas missing(String why) {
+        return new Replicas(Set.of("unknown"), List.of(), List.of(), why);
+    }
+
+    /** Returns the replicas that the options name, or else finds all replicas of the primary. Leaves out ignored ones. */
+    public static Replicas of(Database database, Connection primary, WatchOptions options) throws SQLException {
+        List<InstanceKey> named = options.replicas();
+        if (options.ignoresReplicas()) {
+            return watched(List.of(), List.of());
+        }
+        Replicas all = !named.isEmpty()
+                ? watched(named.stream().map(InstanceKey::toString).toList(), named)
+                : database.url().kind() == DatabaseUrl.Kind.POSTGRESQL
+                        ? findStandbys(primary)
+                        : findMySqlReplicas(database, primary, options);
+        return all.without(options.ignored());
+    }
+
+    private Replicas without(List<String> ignored) {
+        return new Replicas(
+                connected,
+                names.stream()
+                        .filter(name -> !ignored.contains(name)
+                                && !ignored.contains("standby." + name)
+                                && !ignored.contains(name.replaceFirst(":\\d+$", "")))
+                        .toList(),
+                logins.stream().filter(login -> !isNamed(login, ignored)).toList(),
+                missing);
+    }
+
+    /** Whether the names contain this server, with or without its port. */
+    static boolean isNamed(InstanceKey server, List<String> names) {
+        return names.contains(server.toString()) || names.contains(server.host());
+    }
+
+    /** The names of the watched replicas that were not watched before. */
+    public List<String> joinedSince(Replicas before) {
+        return names.stream().filter(name -> !before.names.contains(name)).toList();
+    }
+
+    /** Whether a new replica cannot be watched. A known replica that refuses logins for a while does not count. */
+    public boolean hasUnwatchedSince(Replicas before) {
+        return !missing.isEmpty() && !before.connected.containsAll(connected);
+    }
+
+    private static Replicas findStandbys(Connection primary) throws SQLException {
+        List<Map<String, String>> standbys = Sql.rows(primary, STANDBYS);
+        // The role that logged in can have set another role, whose rights count.
+        String role = Sql.text(primary, "SELECT quote_ident(current_user)");
+        return standbys.stream()
+                        .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())
+                ? missing("has " + counted(standbys.size()) + ", and '" + role
+                        + "' may not see how far behind they are: GRANT pg_monitor TO " + role)
+                : watched(standbys.stream().map(Replicas::name).toList(), List.of());
+    }
+
+    /** Names a standby as checks do, so that {@code --ignore} takes the name that a refusal shows. */
+    public static String name(Map<String, String> standby) {
+        String address = standby.getOrDefault("address", "");
+        return PostgresKind.standby(standby.getOrDefault("application_name", ""), address.isEmpty() ? null : address)
+                .replaceFirst("^standby\\.", "");
+    }
+
+    private static Replicas findMySqlReplicas(Database database, Connection primary, WatchOptions options)
+            throws SQLException {
+        ReplicaListing listing = ReplicaListing.read(database, primary);
+        if (!listing.problem().isEmpty()) {
+            return missing(listing.problem());
+        }
+        Set<String> listedIds = new LinkedHashSet<>();
+        Set<InstanceKey> addresses = new LinkedHashSet<>();
+        for (ReplicaListing.Entry replica : listing.replicas()) {
+            if (!options.ignored().contains(replica.placeholder())) {
+                listedIds.add(replica.serverId());
+                addresses.addAll(replica.candidateAddresses(primary));
+            }
+        }
+        int candidates = addresses.size();
+        addresses.removeIf(options::ignores);
+        Map<InstanceKey, String> serverIds = new LinkedHashMap<>();
+        List<String> failures = new ArrayList<>();
+        for (InstanceKey address : addresses) {
+            try {
+                serverIds.put(address, ReplicaListing.readServerId(database, address));
+            } catch (SQLException refused) {
+                failures.add(ReplicaListing.describeFailure(database, primary, address, refused));
+            }
+        }
+        Replicas found = reached(listedIds, candidates - addresses.size(), serverIds, failures);
+        return found.missing.isEmpty() || !failures.isEmpty()
+                ? found
+                : new Replicas(
+                        found.connected,
+                        found.names,
+                        found.logins,
+                        found.missing + ": " + ReplicaListing.adviseOnAddresses(database, primary));
+    }
+
+    /**
+     * Matches the servers that freno has logged in to with the replicas that the primary lists.
+     *
+     * @param listedIds the {@code server_id} of each listed replica
+     * @param ignoredAddresses how many candidate addresses were not tried because they are ignored
+     * @param serverIds the {@code server_id} at each address at which the login succeeded
+     * @param failures a description of each login that failed
+     */
+    public static Replicas reached(
+            Set<String> listedIds, int ignoredAddresses, Map<InstanceKey, String> serverIds, List<String> failures) {
+        List<InstanceKey> reached = new ArrayList<>();
+        Set<String> foundIds = new HashSet<>();
+        serverIds.forEach((address, serverId) -> {
+            if (listedIds.contains(serverId) && foundIds.add(serverId)) {
+                reached.add(address);
+            }
+        });
+        boolean isComplete = foundIds.size() == listedIds.size()
+                || (failures.isEmpty() && foundIds.size() + ignoredAddresses >= listedIds.size());
+        String missing = "has " + counted(listedIds.size()) + ", and freno cannot log in to "
+                + (failures.isEmpty() ? "all of them" : String.join(" and ", failures));
+        // The reached replicas are returned in any case, so that a job notices a new one while another one is down.
+        return new Replicas(
+                listedIds, reached.stream().map(InstanceKey::toString).toList(), reached, isComplete ? "" : missing);
+    }
+
+    /** For example: replicas db2, db3 and db4:3307. Usual ports are left out. */
+    public static String enumerate(List<String> names) {
+        List<String> shown = names.stream()
+                .map(name -> name.replaceFirst(":(3306|5432)$", ""))
+                .toList();
+        return shown.size() == 1
+                ? "replica " + shown.getFirst()
+                : "replicas " + String.join(", ", shown.subList(0, shown.size() - 1)) + " and " + shown.getLast();
+    }
+
+    static String counted(int replicas) {
+        return replicas == 1 ? "a replica" : replicas + " replicas";
+    }
+}

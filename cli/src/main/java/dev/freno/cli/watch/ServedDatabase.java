@@ -1,0 +1,256 @@
+package dev.freno.cli.watch;
+
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.terminal.Words;
+import dev.freno.cli.watch.ReplicaTracker.Found;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.store.StoreKey;
+import dev.freno.server.FrenoServer;
+import dev.freno.server.config.SourceSettings;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.net.Worker;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store of {@code freno serve --database} and {@code freno config init --database}: the primary at one address, with
+ * the replicas that freno finds there. The store is named after the database.
+ *
+ * <p>Thread-safe.
+ */
+public final class ServedDatabase implements AutoCloseable {
+    private static final Duration LISTING_INTERVAL = Duration.ofSeconds(1);
+
+    /** Skips are noticed on a thread of their own, because a listing can wait seconds for a server that is down. */
+    private static final Duration CHANGE_INTERVAL = Duration.ofMillis(100);
+
+    private final Database database;
+    private final WatchOptions options;
+    private final String title;
+
+    /**
+     * Whether a MySQL store must name its primary. Otherwise the node finds the primary from the replication status of
+     * the servers, and so follows a failover.
+     */
+    private final boolean hasFixedPrimary;
+
+    /** The standbys that a PostgreSQL primary reported at the start, or the replicas that {@code --replica} names. */
+    private final Replicas atStart;
+
+    /** Null if the hosts never change: they are named, or the primary reports the lag of its standbys to the node. */
+    private final @Nullable ReplicaTracker tracker;
+
+    private final List<Worker> workers = new ArrayList<>();
+    private volatile Found found;
+    private volatile Hosts served;
+
+    /**
+     * What the store is built from.
+     *
+     * @param hasNoReplicas whether a MySQL primary has no replica that is not skipped, so that there is no lag to measure
+     */
+    private record Hosts(Found found, boolean hasNoReplicas) {}
+
+    private ServedDatabase(Database database, WatchOptions options, Connection primary) throws SQLException {
+        this.database = database;
+        this.options = options;
+        this.title = database.title(primary);
+        this.hasFixedPrimary = isMySql() && ServerRoles.mayHaveSource(primary);
+        this.tracker = isMySql() && options.replicas().isEmpty() ? new ReplicaTracker(database, options) : null;
+        this.atStart =
+                tracker == null ? Replicas.of(database, primary, options) : Replicas.watched(List.of(), List.of());
+        this.found = tracker == null ? new Found(atStart.logins(), Map.of()) : tracker.start();
+        this.served = hosts(_ -> false);
+    }
+
+    /**
+     * Finds the replicas of a database.
+     *
+     * @throws IOException with a message for the user, if the address is not that of a primary or cannot be asked
+     */
+    public static ServedDatabase find(Database database, WatchOptions options) throws IOException {
+        try {
+            ServerRoles.require(database, options);
+            try (Connection primary = database.connect()) {
+                return new ServedDatabase(database, options, primary);
+            }
+        } catch (SQLException failed) {
+            throw database.explain(failed);
+        }
+    }
+
+    private boolean isMySql() {
+        return database.url().kind() == DatabaseUrl.Kind.MYSQL;
+    }
+
+    private Hosts hosts(Predicate<InstanceKey> isSkipped) {
+        Found latest = found;
+        return new Hosts(latest, isMySql() && replicaHosts(latest).allMatch(isSkipped));
+    }
+
+    private static Stream<InstanceKey> replicaHosts(Found found) {
+        return Stream.concat(found.replicas().stream(), found.unwatchable().keySet().stream());
+    }
+
+    public StoreKey key() {
+        return new StoreKey(database.url().kind().store(), database.url().database());
+    }
+
+    /**
+     * Returns the store with the replicas that are known now.
+     *
+     * @throws IllegalArgumentException if the database's name cannot be that of a store
+     */
+    public StoreConfig store() {
+        Hosts hosts = served;
+        if (hosts.hasNoReplicas()) {
+            // The lag of 0 is the Value of checks, which clients read as seconds.
+            return primaryAlone()
+                    .withMetric("lag", "MetricQuery", "select 0")
+                    .withLoadMetric()
+                    .toStore();
+        }
+        List<InstanceKey> addresses = addresses(hosts.found());
+        StoreDefinition definition = withReplicas(hosts.found());
+        return (isMySql() ? definition.withMetric("lag") : definition)
+                .toStore()
+                .withSource(new SourceSettings.Static(addresses, hosts.found().unwatchable()));
+    }
+
+    /**
+     * Returns the value of {@code Stores} for a configuration file.
+     *
+     * @param login the keys of the account, such as {@code User}
+     * @param indent what each line but the first begins with
+     */
+    public String toJson(Map<String, Object> login, String indent) {
+        Hosts hosts = served;
+        return (hosts.hasNoReplicas() ? primaryAlone().withLoadInsteadOfLag() : withReplicas(hosts.found()))
+                .toJson(login, indent);
+    }
+
+    private StoreDefinition primaryAlone() {
+        return new StoreDefinition(
+                database, key().name(), List.of(database.url().server()), options);
+    }
+
+    private StoreDefinition withReplicas(Found replicas) {
+        StoreDefinition definition = new StoreDefinition(database, key().name(), addresses(replicas), options);
+        if (!isMySql()) {
+            return options.replicas().isEmpty()
+                    ? definition.withMetric("standbys", "MetricQuery", "standbys-until-skipped")
+                    : definition;
+        }
+        // Without a replica that it can ask, the node would report the primary as a server that does not replicate.
+        return hasFixedPrimary || replicas.replicas().isEmpty() ? definition.withFixedPrimary() : definition;
+    }
+
+    private List<InstanceKey> addresses(Found replicas) {
+        return Stream.concat(Stream.of(database.url().server()), replicaHosts(replicas))
+                .toList();
+    }
+
+    /** For example: shop on db1 (MariaDB 11.4). */
+    public String title() {
+        return title;
+    }
+
+    /** A sentence that names the watched replicas and the limit of their lag. */
+    public String describeReplicas() {
+        List<String> names = tracker == null
+                ? atStart.names()
+                : found.replicas().stream().map(InstanceKey::toString).toList();
+        if (!names.isEmpty()) {
+            return "Watching " + Replicas.enumerate(names) + ", limit " + Words.number(options.maxLagSeconds())
+                    + " s of lag";
+        }
+        if (!problems().isEmpty()) {
+            return "Watching no replicas yet";
+        }
+        return "No replicas to watch"
+                + (isMySql() ? ", limit " + StoreDefinition.MAX_THREADS_RUNNING + " running threads" : "");
+    }
+
+    /** Why replicas cannot be watched, and what to do about it. Empty if all can be watched. */
+    public List<String> problems() {
+        return atStart.missing().isEmpty()
+                ? List.copyOf(found.unwatchable().values())
+                : List.of(database.url().server() + " " + atStart.missing());
+    }
+
+    /** The lines that the service prints at its start about replicas that hold all jobs because they cannot be watched. */
+    public List<String> warnings() {
+        return atStart.missing().isEmpty()
+                ? found.unwatchable().entrySet().stream()
+                        .map(ServedDatabase::warning)
+                        .toList()
+                : List.of("Warning: " + problems().getFirst() + "\n  Checks are refused until that is fixed.");
+    }
+
+    private static String warning(Map.Entry<InstanceKey, String> replica) {
+        String name = replica.getKey().toString().replaceFirst(":3306$", "");
+        return "Warning: " + replica.getValue()
+                + "\n  Checks are refused until that is fixed. To go on without it, run 'freno" + " skip-host " + name
+                + "', or start with --ignore " + name;
+    }
+
+    /**
+     * Keeps the store up to date until {@link #close}.
+     *
+     * @param isSkipped whether an operator has skipped a host
+     * @param reload makes the node call {@link #store} again
+     * @param print prints a message, on any thread
+     */
+    public synchronized void follow(Predicate<InstanceKey> isSkipped, Runnable reload, Consumer<String> print) {
+        ReplicaTracker running = tracker;
+        if (running != null) {
+            repeat("freno-replicas", LISTING_INTERVAL, () -> found = running.refresh());
+        }
+        repeat("freno-store", CHANGE_INTERVAL, () -> {
+            Hosts before = served;
+            Hosts latest = hosts(isSkipped);
+            if (!latest.equals(before)) {
+                served = latest;
+                reload.run();
+                printChanges(before.found(), latest.found(), print);
+            }
+        });
+    }
+
+    private void repeat(String thread, Duration interval, Runnable step) {
+        Worker worker = new Worker(thread, new FrenoServer.SystemMoments());
+        workers.add(worker);
+        worker.repeatAfter(interval, step);
+    }
+
+    private void printChanges(Found before, Found latest, Consumer<String> print) {
+        if (!latest.replicas().equals(before.replicas())) {
+            print.accept(describeReplicas());
+        }
+        latest.unwatchable().entrySet().stream()
+                .filter(replica ->
+                        !replica.getValue().equals(before.unwatchable().get(replica.getKey())))
+                .forEach(replica -> print.accept(warning(replica)));
+    }
+
+    @Override
+    public synchronized void close() {
+        boolean isIdle = true;
+        for (Worker worker : workers) {
+            isIdle &= worker.close(LISTING_INTERVAL);
+        }
+        if (tracker != null && isIdle) {
+            tracker.close();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package dev.freno.cli.watch;
+
+import dev.freno.cli.login.Database;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.core.store.InstanceKey;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** The connection on which {@link ReplicaTracker} lists the replicas of one server. Not thread-safe. */
+final class TrackedServer implements AutoCloseable {
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
+
+    private final Database database;
+    private final InstanceKey address;
+    private final RetryTimer retry = new RetryTimer();
+    private @Nullable Connection connection;
+    private String serverId;
+
+    /** @param serverId empty if it is not known yet */
+    TrackedServer(Database database, InstanceKey address, String serverId) {
+        this.database = database;
+        this.address = address;
+        this.serverId = serverId;
+    }
+
+    InstanceKey address() {
+        return address;
+    }
+
+    /** The {@code server_id} at the last login. It changes if the address is a DNS name that moves to another server. */
+    String serverId() {
+        return serverId;
+    }
+
+    /** Whether the server has a connection, or the pause after its last failure is over. */
+    boolean isDue() {
+        return connection != null || retry.isDue();
+    }
+
+    /** Returns the open connection, or opens one. */
+    Connection connection() throws SQLException {
+        Connection open = connection;
+        if (open == null) {
+            open = database.connect(address);
+            connection = open;
+            open.setNetworkTimeout(Runnable::run, (int) QUERY_TIMEOUT.toMillis());
+            serverId = Sql.text(open, "SELECT @@server_id");
+        }
+        return open;
+    }
+
+    void recordSuccess() {
+        retry.reset();
+    }
+
+    /** Closes the connection, and opens the next one after a pause. A global {@code GRANT} affects only new sessions. */
+    void reconnectLater() {
+        close();
+        retry.postpone();
+    }
+
+    @Override
+    public void close() {
+        Connection open = connection;
+        connection = null;
+        if (open != null) {
+            try {
+                open.close();
+            } catch (SQLException alreadyBroken) {
+                // The server ends the session when it notices.
+            }
+        }
+    }
+}

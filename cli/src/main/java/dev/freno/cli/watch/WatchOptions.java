@@ -1,0 +1,29 @@
+package dev.freno.cli.watch;
+
+import dev.freno.core.store.InstanceKey;
+import java.time.Duration;
+import java.util.List;
+
+/** The flags that choose which replicas of a database are watched, and how much lag they may have. */
+public interface WatchOptions {
+    /** The lag at which writes are still allowed. */
+    Duration maxLag();
+
+    /** The replicas that {@code --replica} names. If there are none, freno finds the replicas itself. */
+    List<InstanceKey> replicas();
+
+    /** Whether no replica is watched at all. */
+    boolean ignoresReplicas();
+
+    /** The names of replicas and replication slots that must not hold jobs, such as {@code slot.cdc}. */
+    List<String> ignored();
+
+    default double maxLagSeconds() {
+        return maxLag().toMillis() / 1e3;
+    }
+
+    /** Whether {@link #ignored} names this server, with or without its port. */
+    default boolean ignores(InstanceKey server) {
+        return Replicas.isNamed(server, ignored());
+    }
+}

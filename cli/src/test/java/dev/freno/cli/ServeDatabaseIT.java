@@ -1,0 +1,244 @@
+package dev.freno.cli;
+
+import static dev.freno.lab.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.client.change.sql.Sql;
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.Eventually;
+import dev.freno.lab.FreePorts;
+import dev.freno.lab.LabCluster;
+import dev.freno.lab.LabConfig;
+import dev.freno.lab.LabServer;
+import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.SharedLab;
+import dev.freno.server.Features;
+import dev.freno.server.PrivateNode;
+import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.ConfigLoader.ConfigResult;
+import dev.freno.server.config.ConfigLoader.ConfigSources;
+import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.StoreConfig;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code freno serve --database} and {@code freno config init --database}, with real servers. */
+@ExtendWith(LogsOnFailure.class)
+class ServeDatabaseIT {
+    private static final String PASSWORD = "secret";
+
+    private final int port = FreePorts.next();
+
+    @TempDir
+    private Path directory;
+
+    /** Runs the command with an empty home, in which a node must create nothing. */
+    private FrenoProcess freno(String... arguments) throws IOException {
+        Path home = Files.createDirectories(directory.resolve("home"));
+        List<String> environment = List.of(
+                "env", "HOME=" + home, "XDG_STATE_HOME=" + home, "MYSQL_PWD=" + PASSWORD, "PGPASSWORD=" + PASSWORD);
+        return FrenoProcess.start(environment, directory, arguments);
+    }
+
+    private FrenoProcess serve(String url, String... flags) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("serve", "--database", url, "--http-port", "" + port));
+        arguments.addAll(List.of(flags));
+        FrenoProcess node = freno(arguments.toArray(String[]::new));
+        awaitOutput(node, "end with this process");
+        return node;
+    }
+
+    private static void awaitOutput(FrenoProcess node, String text) {
+        var _ = eventually(text, Eventually.LIMIT, node::out, out -> out.contains(text) || !node.isAlive());
+        assertThat(node.out()).as(node.err()).contains(text);
+    }
+
+    private String get(String target) throws IOException {
+        HttpURLConnection request = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + port + target).toURL().openConnection();
+        try (InputStream body =
+                request.getResponseCode() == 200 ? request.getInputStream() : request.getErrorStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Waits for an answer that contains all of the texts. */
+    private void awaitAnswer(String target, String... texts) {
+        var _ = eventually(
+                target + " with " + List.of(texts),
+                Eventually.LIMIT,
+                () -> get(target),
+                body -> Stream.of(texts).allMatch(body::contains));
+    }
+
+    private void awaitAllowed(String store) {
+        awaitAnswer("/check/job/" + store, "{\"StatusCode\":200,");
+    }
+
+    private void awaitRefusal(String store, String host) {
+        awaitAnswer("/check/job/" + store, "\"BlockingMetricName\"", "\"Host\":\"" + host);
+    }
+
+    private static String statementAfter(String text, String introduction) {
+        return text.substring(text.indexOf("GRANT", text.indexOf(introduction))).split("[\n)]", 2)[0];
+    }
+
+    /** One process serves all of these steps, because each start takes seconds. */
+    @Test
+    void serve_onMariaDb_followsTheReplicasAndRefusesWhileOneCannotBeWatched() throws IOException {
+        LabCluster lab = SharedLab.reset();
+        LabServer first = lab.replica(0);
+        LabServer second = lab.replica(1);
+        String url = "mysql://watcher@" + lab.primary().address() + "/shop";
+        lab.primary().execute("create or replace user watcher@'%' identified by '" + PASSWORD + "'");
+        lab.healAll();
+        disconnect(lab, second);
+        try (FrenoProcess node = serve(url, "--max-lag", "2s")) {
+            assertThat(node.out())
+                    .contains("shop on " + lab.primary().address() + " (MariaDB ")
+                    .contains("http://127.0.0.1:" + port + "/check/APP/mysql/shop");
+
+            // The account may not list the replicas, until the printed statement has been run.
+            awaitOutput(node, "may not ask which");
+            awaitRefusal("mysql/shop", "unlisted-replicas");
+            awaitAnswer("/explain/job/mysql/shop", "GRANT");
+            lab.primary().execute(statementAfter(node.out(), "may not ask which"));
+            awaitOutput(node, "Watching replica " + first.address() + ", limit 2 s of lag");
+            awaitAllowed("mysql/shop");
+
+            // A new replica refuses the account, and then accepts it.
+            second.execute("set sql_log_bin = 0", "alter user watcher@'%' identified by 'another'", "start slave");
+            awaitRefusal("mysql/shop", second.address());
+            awaitOutput(node, "Create the account on that replica, and run there: GRANT");
+            second.execute("set sql_log_bin = 0", "alter user watcher@'%' identified by '" + PASSWORD + "'");
+            awaitOutput(node, "Watching replicas " + first.address() + " and " + second.address());
+            awaitAllowed("mysql/shop");
+
+            // The primary no longer lists these replicas. They hold jobs until they are skipped.
+            disconnect(lab, second);
+            awaitRefusal("mysql/shop", second.address());
+            get("/skip-host/" + second.address());
+            awaitAllowed("mysql/shop");
+            disconnect(lab, first);
+            awaitRefusal("mysql/shop", first.address());
+            get("/skip-host/" + first.address());
+            awaitAnswer("/check/job/mysql/shop", "{\"StatusCode\":200,\"Value\":0,", "\"Metric\":\"load\"");
+            get("/recover-host/" + second.address());
+            awaitRefusal("mysql/shop", second.address());
+
+            get("/throttle-app/job");
+            awaitAnswer("/check/job/mysql/shop", "{\"StatusCode\":417,");
+            assertThat(directory.resolve("home")).isEmptyDirectory();
+        } finally {
+            lab.healAll();
+            lab.primary().execute("drop user watcher@'%'");
+        }
+    }
+
+    private static void disconnect(LabCluster lab, DatabaseServer replica) {
+        replica.execute("stop slave");
+        long serverId = replica.queryLong("select @@server_id");
+        eventually("the primary no longer lists " + replica.address(), () -> {
+            try (var primary = lab.primary().connect()) {
+                return Sql.rows(primary, "show slave hosts").stream()
+                        .noneMatch(row -> Long.toString(serverId).equals(row.get("server_id")));
+            }
+        });
+    }
+
+    @Test
+    void configInit_onMariaDb_writesAFileThatLoadsWithTheReplicasAndWithoutThePassword() throws IOException {
+        LabCluster lab = SharedLab.reset();
+        lab.primary()
+                .execute(
+                        "create or replace user watcher@'%' identified by '" + PASSWORD + "'",
+                        "grant replica monitor, replication master admin on *.* to watcher@'%'");
+        lab.healAll();
+        String url = "mysql://watcher@" + lab.primary().address() + "/shop";
+        try (FrenoProcess init = freno("config", "init", "--database", url, "found.json")) {
+            assertThat(init.awaitExit()).as(init.err()).isZero();
+            assertThat(init.out()).contains("/check/my-job/mysql/shop", "MYSQL_PWD");
+            assertThat(Files.readString(directory.resolve("found.json")))
+                    .contains(lab.replica(0).address(), lab.replica(1).address())
+                    .doesNotContain(PASSWORD);
+            ConfigResult result = ConfigLoader.load(
+                    ConfigSources.only(directory.resolve("found.json")).withState(directory),
+                    Overrides.NONE,
+                    Map.of("MYSQL_PWD", PASSWORD),
+                    Features.PLUGINS);
+            assertThat(result.warnings()).isEmpty();
+            try (PrivateNode node =
+                    PrivateNode.start(((ConfigResult.Loaded) result).config().stores(), _ -> {})) {
+                awaitAnswer(node, "mysql/shop", "{\"StatusCode\":200,");
+            }
+        } finally {
+            lab.primary().execute("drop user watcher@'%'");
+        }
+    }
+
+    private static void awaitAnswer(PrivateNode node, String store, String... texts) {
+        var _ = eventually(
+                store + " with " + List.of(texts),
+                Eventually.LIMIT,
+                () -> node.checks().answer("/check/job/" + store).join().body(),
+                body -> Stream.of(texts).allMatch(body::contains));
+    }
+
+    /** A configured store that listed only its primary answered 200 while the standby was behind. */
+    @Test
+    void serveAndAStoreOfOnlyThePrimary_onPostgreSql_watchTheStandbyThroughThePrimary() throws IOException {
+        try (PostgresCluster lab = PostgresCluster.start(LabConfig.of(1))) {
+            lab.primary().execute("create role watcher login password '" + PASSWORD + "'", "create table t (n int)");
+            String store = "postgresql/postgres";
+            List<StoreConfig> configured =
+                    ConfigLoader.stores("""
+                    {"Postgres": {"User": "watcher", "Password": "%s",
+                      "Clusters": {"postgres": {"StaticHostsSettings": {"Hosts": ["%s"]}}}}}
+                    """.formatted(PASSWORD, lab.primary().address()), Map.of(), Features.PLUGINS);
+            try (FrenoProcess node =
+                            serve("postgresql://watcher@" + lab.primary().address() + "/postgres");
+                    PrivateNode ofFile = PrivateNode.start(configured, _ -> {})) {
+                awaitOutput(node, "GRANT pg_monitor TO watcher");
+                awaitRefusal(store, "standbys");
+                lab.primary().execute("GRANT pg_monitor TO watcher");
+                awaitAllowed(store);
+                awaitAnswer(ofFile, store, "{\"StatusCode\":200,");
+
+                lab.standby(0).pauseReplay();
+                lab.primary().execute("insert into t values (1)");
+                awaitAnswer("/check/job/" + store, "{\"StatusCode\":429,", "\"Host\":\"standby.");
+                awaitAnswer(ofFile, store, "{\"StatusCode\":429,", "\"Host\":\"standby.");
+
+                lab.standby(0).stop();
+                awaitAnswer("/explain/job/" + store, "holds jobs until it is back or skipped");
+                String standby = get("/check/job/" + store).replaceFirst("(?s).*?\"Host\":\"([^\"]*)\".*", "$1");
+                get("/skip-host/" + standby);
+                awaitAllowed(store);
+            }
+        }
+    }
+
+    @Test
+    void serve_withFlagsThatDoNotFit_namesThemBeforeItConnects() {
+        assertThat(CommandNode.runWithoutServer("serve", "--max-lag", "2s").err())
+                .contains("--max-lag: only with --database");
+        assertThat(CommandNode.runWithoutServer("config", "init", "--ignore", "db2", "-")
+                        .err())
+                .contains("--ignore: only with --database");
+        assertThat(CommandNode.runWithoutServer("serve", "--database", "mysql://a@127.0.0.1:1/b", "--config", "f")
+                        .err())
+                .contains("--config: not with --database");
+    }
+}

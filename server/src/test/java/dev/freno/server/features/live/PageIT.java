@@ -170,6 +170,9 @@ class PageIT {
             node.awaitCheck("billing", 200);
             open(node, "");
             browser.await("h1", "Both stores take writes");
+            // The curves of few stores were 225 px wide on an empty screen.
+            assertThat(browser.eval("[...document.querySelectorAll('.cell canvas')].reduce((sum, one) => sum + one.clientWidth, 0)"
+                    + " / document.querySelector('.cells').clientWidth").asDouble()).isGreaterThan(0.95);
             inspect("well");
             node.await("/check/" + LONG_NAME + "/mysql/main1", 200);
 
@@ -177,6 +180,7 @@ class PageIT {
             browser.await("h1", "1 of 2 stores refuses writes");
             browser.await("li.trouble", lab.replica(0).address() + " is");
             browser.await("li.trouble", "1 app waits: archiver");
+            browser.await("li.trouble .advice", "freno skip-host");
             // An app whose check waits was shown when the check was answered, which may take a minute.
             CompletableFuture<?> waits = waiter.sendAsync(
                     HttpRequest.newBuilder(URI.create(

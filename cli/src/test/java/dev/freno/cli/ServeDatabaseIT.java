@@ -138,10 +138,17 @@ class ServeDatabaseIT {
             get("/recover-host/" + second.address());
             awaitRefusal("mysql/shop", second.address());
 
+            // A promoted replica is the only server that is left.
+            second.execute("reset slave all", "set global read_only = off");
+            get("/skip-host/" + lab.primary().address());
+            awaitAnswer("/check/job/mysql/shop", "{\"StatusCode\":200,", "\"Host\":\"" + second.address());
+
             get("/throttle-app/job");
             awaitAnswer("/check/job/mysql/shop", "{\"StatusCode\":417,");
             assertThat(directory.resolve("home")).isEmptyDirectory();
         } finally {
+            second.execute("set global read_only = on");
+            lab.redirectReplica(1, lab.primary().port());
             lab.healAll();
             lab.primary().execute("drop user watcher@'%'");
         }

@@ -46,13 +46,24 @@ final class ReplicaTracker implements AutoCloseable {
     /** Why the replicas of a server cannot be listed, as a sentence, by the server's address. */
     private final Map<InstanceKey, String> listingProblems = new TreeMap<>();
 
+    /** The replicas that were writable and had no replication source when they last answered. */
+    private final Set<InstanceKey> promoted = new HashSet<>();
+
+    private boolean isPrimaryRecognizable;
+
     /**
      * What the tracker knows.
      *
      * @param replicas the addresses of the replicas that freno can watch, connected or not
      * @param unwatchable a name for each other replica, with the reason why freno cannot watch it
+     * @param promoted those of the replicas that are now writable and have no replication source
+     * @param isPrimaryRecognizable see {@link ServerRoles#isRecognizableAsPrimary}
      */
-    record Found(List<InstanceKey> replicas, Map<InstanceKey, String> unwatchable) {}
+    record Found(
+            List<InstanceKey> replicas,
+            Map<InstanceKey, String> unwatchable,
+            Set<InstanceKey> promoted,
+            boolean isPrimaryRecognizable) {}
 
     private record Unwatchable(InstanceKey name, String reason) {}
 
@@ -122,8 +133,22 @@ final class ReplicaTracker implements AutoCloseable {
         if (listing.outcome() == Outcome.LISTED) {
             listingProblems.remove(server.address());
         }
+        readRole(server, connection);
         server.recordSuccess();
         return listing;
+    }
+
+    private void readRole(TrackedServer server, Connection connection) throws SQLException {
+        if (server == primary) {
+            // The right to read the replication status can be granted later. Once the node can recognize the primary,
+            // the node follows failovers, so this must not change when the old primary becomes a replica.
+            isPrimaryRecognizable = isPrimaryRecognizable
+                    || (server.isNewSession() && ServerRoles.isRecognizableAsPrimary(connection, options));
+        } else if (ServerRoles.isWritableWithoutSource(connection)) {
+            promoted.add(server.address());
+        } else {
+            promoted.remove(server.address());
+        }
     }
 
     /** The other nodes of a Galera cluster are no replicas, but fall behind as replicas do. */
@@ -233,8 +258,8 @@ final class ReplicaTracker implements AutoCloseable {
         return servers.values().stream().anyMatch(server -> server.serverId().equals(serverId));
     }
 
-    private InstanceKey placeholder(String name) {
-        return new InstanceKey(name, database.url().kind().port());
+    private static InstanceKey placeholder(String name) {
+        return new InstanceKey(name, InstanceKey.NO_PORT);
     }
 
     private Found found() {
@@ -247,7 +272,8 @@ final class ReplicaTracker implements AutoCloseable {
         if (!listingProblems.isEmpty() && !options.ignored().contains(UNLISTED)) {
             reasons.put(placeholder(UNLISTED), String.join("; ", listingProblems.values()));
         }
-        return new Found(servers.keySet().stream().skip(1).toList(), reasons);
+        return new Found(
+                servers.keySet().stream().skip(1).toList(), reasons, Set.copyOf(promoted), isPrimaryRecognizable);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -38,12 +39,6 @@ public final class ServedDatabase implements AutoCloseable {
     private final WatchOptions options;
     private final String title;
 
-    /**
-     * Whether a MySQL store must name its primary. Otherwise the node finds the primary from the replication status of
-     * the servers, and so follows a failover.
-     */
-    private final boolean hasFixedPrimary;
-
     /** The standbys that a PostgreSQL primary reported at the start, or the replicas that {@code --replica} names. */
     private final Replicas atStart;
 
@@ -57,19 +52,25 @@ public final class ServedDatabase implements AutoCloseable {
     /**
      * What the store is built from.
      *
-     * @param hasNoReplicas whether a MySQL primary has no replica that is not skipped, so that there is no lag to measure
+     * @param lonePrimary a MySQL primary that is the only host which is not skipped, so that there is no lag to measure;
+     *     otherwise null
      */
-    private record Hosts(Found found, boolean hasNoReplicas) {}
+    private record Hosts(Found found, @Nullable InstanceKey lonePrimary) {}
 
     private ServedDatabase(Database database, WatchOptions options, Connection primary) throws SQLException {
         this.database = database;
         this.options = options;
         this.title = database.title(primary);
-        this.hasFixedPrimary = isMySql() && ServerRoles.mayHaveSource(primary);
         this.tracker = isMySql() && options.replicas().isEmpty() ? new ReplicaTracker(database, options) : null;
         this.atStart =
                 tracker == null ? Replicas.of(database, primary, options) : Replicas.watched(List.of(), List.of());
-        this.found = tracker == null ? new Found(atStart.logins(), Map.of()) : tracker.start();
+        this.found = tracker == null
+                ? new Found(
+                        atStart.logins(),
+                        Map.of(),
+                        Set.of(),
+                        isMySql() && ServerRoles.isRecognizableAsPrimary(primary, options))
+                : tracker.start();
         this.served = hosts(_ -> false);
     }
 
@@ -95,7 +96,15 @@ public final class ServedDatabase implements AutoCloseable {
 
     private Hosts hosts(Predicate<InstanceKey> isSkipped) {
         Found latest = found;
-        return new Hosts(latest, isMySql() && replicaHosts(latest).allMatch(isSkipped));
+        InstanceKey address = database.url().server();
+        List<InstanceKey> replicas =
+                replicaHosts(latest).filter(isSkipped.negate()).toList();
+        if (isMySql() && replicas.isEmpty()) {
+            return new Hosts(latest, address);
+        }
+        boolean isAloneAfterFailover =
+                replicas.size() == 1 && latest.promoted().containsAll(replicas) && isSkipped.test(address);
+        return new Hosts(latest, isAloneAfterFailover ? replicas.getFirst() : null);
     }
 
     private static Stream<InstanceKey> replicaHosts(Found found) {
@@ -113,9 +122,9 @@ public final class ServedDatabase implements AutoCloseable {
      */
     public StoreConfig store() {
         Hosts hosts = served;
-        if (hosts.hasNoReplicas()) {
+        if (hosts.lonePrimary() != null) {
             // The lag of 0 is the Value of checks, which clients read as seconds.
-            return primaryAlone()
+            return withoutReplicas(hosts.lonePrimary())
                     .withMetric("lag", "MetricQuery", "select 0")
                     .withLoadMetric()
                     .toStore();
@@ -135,13 +144,14 @@ public final class ServedDatabase implements AutoCloseable {
      */
     public String toJson(Map<String, Object> login, String indent) {
         Hosts hosts = served;
-        return (hosts.hasNoReplicas() ? primaryAlone().withLoadInsteadOfLag() : withReplicas(hosts.found()))
+        return (hosts.lonePrimary() != null
+                        ? withoutReplicas(hosts.lonePrimary()).withLoadInsteadOfLag()
+                        : withReplicas(hosts.found()))
                 .toJson(login, indent);
     }
 
-    private StoreDefinition primaryAlone() {
-        return new StoreDefinition(
-                database, key().name(), List.of(database.url().server()), options);
+    private StoreDefinition withoutReplicas(InstanceKey primary) {
+        return new StoreDefinition(database, key().name(), List.of(primary), options);
     }
 
     private StoreDefinition withReplicas(Found replicas) {
@@ -151,8 +161,11 @@ public final class ServedDatabase implements AutoCloseable {
                     ? definition.withMetric("standbys", "MetricQuery", "standbys-until-skipped")
                     : definition;
         }
-        // Without a replica that it can ask, the node would report the primary as a server that does not replicate.
-        return hasFixedPrimary || replicas.replicas().isEmpty() ? definition.withFixedPrimary() : definition;
+        // The node follows a failover only if it finds the primary itself. For that, it needs a replica that it can
+        // ask.
+        return replicas.isPrimaryRecognizable() && !replicas.replicas().isEmpty()
+                ? definition
+                : definition.withFixedPrimary();
     }
 
     private List<InstanceKey> addresses(Found replicas) {
@@ -198,7 +211,7 @@ public final class ServedDatabase implements AutoCloseable {
     }
 
     private static String warning(Map.Entry<InstanceKey, String> replica) {
-        String name = replica.getKey().toString().replaceFirst(":3306$", "");
+        String name = replica.getKey().toString();
         return "Warning: " + replica.getValue()
                 + "\n  Checks are refused until that is fixed. To go on without it, run 'freno" + " skip-host " + name
                 + "', or start with --ignore " + name;

@@ -62,10 +62,19 @@ public final class ServerRoles {
         }
     }
 
-    /** Whether a MySQL or MariaDB server has a replication source, or the account may not find that out. */
-    static boolean mayHaveSource(Connection connection) throws SQLException {
+    /**
+     * Whether a node can find out by itself that this MySQL or MariaDB server is the primary. It cannot if the account may
+     * not read the replication status, or if the server replicates from another primary that {@code --ignore} names.
+     */
+    static boolean isRecognizableAsPrimary(Connection connection, WatchOptions options) throws SQLException {
         List<Source> sources = sources(connection);
-        return sources == null || !sources.isEmpty();
+        return sources != null && sources.stream().noneMatch(source -> options.ignores(source.address));
+    }
+
+    /** Whether a MySQL or MariaDB server is writable and has no replication source, as after a promotion. */
+    static boolean isWritableWithoutSource(Connection connection) throws SQLException {
+        return Sql.text(connection, "SELECT @@global.read_only").matches("0|OFF")
+                && List.of().equals(sources(connection));
     }
 
     private static void requirePostgreSqlPrimary(Database database, Connection connection)

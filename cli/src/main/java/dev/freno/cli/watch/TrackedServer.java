@@ -17,6 +17,7 @@ final class TrackedServer implements AutoCloseable {
     private final RetryTimer retry = new RetryTimer();
     private @Nullable Connection connection;
     private String serverId;
+    private boolean isNewSession;
 
     /** @param serverId empty if it is not known yet */
     TrackedServer(Database database, InstanceKey address, String serverId) {
@@ -45,13 +46,20 @@ final class TrackedServer implements AutoCloseable {
         if (open == null) {
             open = database.connect(address);
             connection = open;
+            isNewSession = true;
             open.setNetworkTimeout(Runnable::run, (int) QUERY_TIMEOUT.toMillis());
             serverId = Sql.text(open, "SELECT @@server_id");
         }
         return open;
     }
 
+    /** Whether the connection was opened after the last {@link #recordSuccess}, so that its privileges can be new. */
+    boolean isNewSession() {
+        return isNewSession;
+    }
+
     void recordSuccess() {
+        isNewSession = false;
         retry.reset();
     }
 

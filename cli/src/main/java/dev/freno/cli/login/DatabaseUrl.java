@@ -220,7 +220,12 @@ public record DatabaseUrl(
         }
         Map<String, String> login = new HashMap<>(replicaLogins.getOrDefault(ALL_REPLICAS, Map.of()));
         login.putAll(replicaLogins.getOrDefault(server.toString(), Map.of()));
-        DatabaseUrl replica = at(server).with("hostaddr", "").withRoute(Route.TCP);
+        // freno only watches other servers, so their account needs no right on the database, nor for the job's
+        // init-command.
+        DatabaseUrl replica = at(server)
+                .forMonitoring()
+                .with(kind == Kind.MYSQL ? "initSql" : "hostaddr", "")
+                .withRoute(Route.TCP);
         for (Map.Entry<String, String> setting : login.entrySet()) {
             replica = replica.with(setting.getKey(), setting.getValue());
         }

@@ -1,0 +1,89 @@
+package dev.freno.cli;
+
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.login.Login;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.core.time.Moment;
+import dev.freno.server.Features;
+import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.StoreConfig;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.ServerSession;
+import dev.freno.server.stores.probe.ServerSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Logs in as a user with a home directory of their own. The default sockets and the system's option file are in that
+ * directory, too, so a test reaches only the servers that it has linked there.
+ */
+final class Logins {
+    static final String SYSTEM_USER = System.getProperty("user.name");
+
+    final Map<String, String> environment = new HashMap<>();
+    private final Path home;
+
+    Logins(Path home) {
+        this.home = home;
+    }
+
+    Path mySqlSocket() {
+        return home.resolve("mysqld.sock");
+    }
+
+    /** Writes the group {@code [client]} of {@code ~/.my.cnf}. */
+    void writeOptions(String... lines) throws IOException {
+        Files.writeString(home.resolve(".my.cnf"), "[client]\n" + String.join("\n", lines) + "\n");
+    }
+
+    DatabaseUrl find(String argument) {
+        Login.SystemPaths system = new Login.SystemPaths(List.of(), List.of(mySqlSocket()), List.of(home), home);
+        return new Login(environment, home, SYSTEM_USER, system, null).find(argument);
+    }
+
+    Database logIn(String argument) throws SQLException {
+        return new Database(find(argument)).loggedIn();
+    }
+
+    /** What the command prints if the login or one of the job's statements fails; empty if all succeed. */
+    String errorOf(String argument, String... statements) {
+        Database database = new Database(find(argument));
+        try (Connection session = database.loggedIn().connect()) {
+            for (String statement : statements) {
+                Sql.execute(session, statement);
+            }
+            return "";
+        } catch (SQLException failure) {
+            return String.valueOf(database.explain(failure, List.of(statements)).getMessage());
+        }
+    }
+
+    /** The first value of a query in a session of the job. */
+    static String query(Database database, String sql) throws SQLException {
+        try (Connection session = database.connect()) {
+            return Sql.text(session, sql);
+        }
+    }
+
+    /** Logs in to the primary as the node does that watches it. */
+    static ServerSession nodeSession(Database database) throws ServerException {
+        InstanceKey server = database.url().server();
+        String json = """
+                {"%s": {"User": "replaced", "ThrottleThreshold": 1,
+                  "Clusters": {"main": {"StaticHostsSettings": {"Hosts": ["%s"]}}}}}
+                """.formatted(database.url().kind().section, server);
+        StoreConfig store =
+                ConfigLoader.stores(json, Map.of(), Features.PLUGINS).getFirst();
+        return ServerSettings.of(database.withLogins(store))
+                .connector(NodeFixture.SOON, () -> new Moment(System.nanoTime(), 0))
+                .connect(server);
+    }
+}

@@ -1,0 +1,391 @@
+package dev.freno.cli;
+
+import static dev.freno.cli.Logins.SYSTEM_USER;
+import static dev.freno.cli.Logins.nodeSession;
+import static dev.freno.cli.Logins.query;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.login.Right;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.Eventually;
+import dev.freno.lab.LabCertificates;
+import dev.freno.lab.LabCluster;
+import dev.freno.lab.LabConfig;
+import dev.freno.lab.PostgresCluster;
+import dev.freno.lab.SharedLab;
+import dev.freno.server.config.Tls;
+import dev.freno.server.stores.probe.ServerException;
+import dev.freno.server.stores.probe.ServerSession;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The logins of {@code psql} and {@code mariadb}, on servers that are set up as Debian does it, and offer TLS. */
+class LoginsIT {
+    private static final String MARIADB_CIPHER =
+            "SELECT variable_value FROM information_schema.session_status WHERE variable_name = 'SSL_CIPHER'";
+
+    private static LabCluster mariaDb;
+    private static PostgresCluster postgres;
+    private static Path postgresSocket;
+
+    @TempDir
+    private Path home;
+
+    private Logins logins;
+
+    @BeforeAll
+    static void start() throws IOException {
+        // Both servers resolve a relative path in their data directory.
+        mariaDb = LabCluster.start(LabConfig.of(1).withTls().with("socket", "my.sock"));
+        mariaDb.primary()
+                .execute(
+                        "create database shop",
+                        "create database only_in_mariadb",
+                        "create table shop.log (id int primary key)",
+                        "create user job identified by 'secret'",
+                        "create user certified require x509",
+                        "grant all on shop.* to job, certified",
+                        "set sql_log_bin = 0", // the replica does not get this account
+                        "create or replace user '" + SYSTEM_USER + "'@localhost identified via unix_socket",
+                        "grant all on *.* to '" + SYSTEM_USER + "'@localhost with grant option");
+        postgres = PostgresCluster.start(LabConfig.of(0).withTls().with("unix_socket_directories", "."));
+        DatabaseServer server = postgres.primary();
+        server.execute(
+                "create database shop",
+                "create role job login password 'secret'",
+                "create role plain login password 'secret'",
+                "create role localhost login", // the name in the lab's certificate
+                "create role \"system user\" login superuser");
+        Path data = Path.of(server.queryText("show data_directory"));
+        postgresSocket = data.resolve(".s.PGSQL." + server.port());
+        Files.writeString(data.resolve("pg_ident.conf"), "peers " + SYSTEM_USER + " \"system user\"\n");
+        Files.writeString(data.resolve("pg_hba.conf"), """
+                local all all peer map=peers
+                hostssl all localhost 127.0.0.1/32 cert
+                hostssl all plain 127.0.0.1/32 reject
+                hostnossl all plain 127.0.0.1/32 password
+                host all all 127.0.0.1/32 scram-sha-256
+                """);
+        Files.copy(postgres.certificates().orElseThrow().authority(), data.resolve("ca.crt"));
+        postgres.primary().set("ssl_ca_file", "ca.crt");
+        Eventually.eventually(
+                "PostgreSQL has read its files again",
+                () -> server.queryText("show ssl_ca_file").equals("ca.crt"));
+    }
+
+    @AfterAll
+    static void stop() {
+        mariaDb.close();
+        postgres.close();
+    }
+
+    @BeforeEach
+    void createHome() {
+        logins = new Logins(home);
+        logins.environment.put("PGPORT", Integer.toString(postgres.primary().port()));
+        logins.environment.put("PGUSER", "system user");
+        logins.environment.put(
+                "MYSQL_TCP_PORT", Integer.toString(mariaDb.primary().port()));
+    }
+
+    private void linkMariaDbSocket(DatabaseServer server) throws IOException {
+        Files.createSymbolicLink(logins.mySqlSocket(), Path.of(server.queryText("select @@datadir"), "my.sock"));
+    }
+
+    private void linkPostgresSocket() throws IOException {
+        Files.createSymbolicLink(home.resolve(postgresSocket.getFileName()), postgresSocket);
+    }
+
+    /** Runs the real command with this home directory, and returns all that it printed. */
+    private String change(String... arguments) {
+        List<String> env = List.of(
+                "env",
+                "HOME=" + home,
+                "PGHOST=" + home,
+                "PGPORT=" + postgres.primary().port(),
+                "PGUSER=system user");
+        try (FrenoProcess job = FrenoProcess.start(env, home, arguments)) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            return job.out() + job.err();
+        }
+    }
+
+    /** The only account of a new server on Debian could not log in, and a replica had to accept the job's account. */
+    @Test
+    void change_byMariaDbsSocket_watchesTheReplicaWithAnotherAccount() throws IOException {
+        linkMariaDbSocket(mariaDb.primary());
+        mariaDb.primary().execute("insert into shop.log values (1), (2), (3)");
+        logins.writeOptions(
+                "socket=" + logins.mySqlSocket(),
+                "[freno-replica]",
+                "user=" + mariaDb.probeUser().name(),
+                "password=" + mariaDb.probeUser().password());
+        assertThat(change("change", "--database", "shop", "--delete-from", "log", "--where", "id < 3"))
+                .contains(
+                        "Watching replica", Integer.toString(mariaDb.replica(0).port()));
+        assertThat(mariaDb.primary().queryLong("select sum(id) from shop.log")).isEqualTo(3);
+    }
+
+    @Test
+    void change_byPostgresSocketWithPeerAuthentication_deletes() throws IOException, SQLException {
+        linkPostgresSocket();
+        logins.writeOptions("socket=" + logins.mySqlSocket());
+        Database database = logins.logIn("shop");
+        try (Connection session = database.connect()) {
+            Sql.execute(session, "CREATE TABLE log (id int primary key); INSERT INTO log VALUES (1), (2), (3)");
+        }
+        change("change", "--database", "shop", "--delete-from", "log", "--where", "id < 3");
+        assertThat(query(database, "SELECT sum(id) FROM log")).isEqualTo("3");
+    }
+
+    @Test
+    void find_ofANameAlone_refusesToGuessBetweenTwoServers() throws IOException, SQLException {
+        linkMariaDbSocket(mariaDb.primary());
+        linkPostgresSocket();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> logins.find("shop"))
+                .withMessageContaining("two servers answer")
+                .withMessageEndingWith("--database postgresql:///shop or --database mysql:///shop");
+        assertThat(query(logins.logIn("postgresql:///shop"), "SELECT inet_client_addr() IS NULL"))
+                .isEqualTo("t");
+        assertThat(query(logins.logIn("mysql:///shop"), "SELECT CURRENT_USER()"))
+                .isEqualTo(SYSTEM_USER + "@localhost");
+        assertThat(logins.find("only_in_mariadb").kind()).isEqualTo(DatabaseUrl.Kind.MYSQL);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> logins.find("nowhere"))
+                .withMessageContaining("there is no database 'nowhere'");
+        logins.writeOptions("user=job", "password=wrong");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> logins.find("shop"))
+                .withMessageContaining("two servers answer");
+    }
+
+    /** A tunnel or a container has the port, and another server of the same machine has the socket. */
+    @Test
+    void logIn_whenSocketAndPortAreTwoServers_neverTakesTheSocketForThePort() throws IOException, SQLException {
+        linkMariaDbSocket(mariaDb.primary());
+        DatabaseServer other = mariaDb.replica(0);
+        Eventually.eventually(
+                "the replica has the account",
+                () -> other.queryLong("select count(*) from mysql.db where user = 'job'") > 0);
+        String atOtherPort = "mysql://localhost:" + other.port() + "/shop";
+        assertThat(logins.errorOf(atOtherPort)).contains("Access denied"); // this account has only the socket
+        assertThat(logins.errorOf("mysql://localhost:" + mariaDb.primary().port() + "/shop"))
+                .isEmpty();
+        logins.writeOptions("user=job", "password=secret", "port=" + other.port());
+        assertThat(query(logins.logIn(atOtherPort), "SELECT @@port")).isEqualTo(Integer.toString(other.port()));
+        assertThat(logins.errorOf("mysql://localhost/shop")).contains("belong to two servers");
+    }
+
+    /** Addresses without a host meant TCP in earlier releases. */
+    @Test
+    void logIn_whenTheSocketRefusesAUrlWithoutHost_usesTcp() throws IOException, SQLException {
+        linkPostgresSocket();
+        logins.environment.put("PGPASSWORD", "secret");
+        assertThat(query(logins.logIn("postgresql://job@/shop"), "SELECT host(inet_client_addr())"))
+                .isEqualTo("127.0.0.1");
+        assertThat(logins.errorOf("user=job dbname=shop"))
+                .contains("Peer authentication failed", "sudo -u job")
+                .doesNotContain("The password comes from");
+    }
+
+    /** Ctrl-C interrupts the job's thread, and a channel of the JDK would close in the middle of a commit. */
+    @ParameterizedTest
+    @CsvSource({"mysql:///shop, SELECT SLEEP(600)", "postgresql:///shop, SELECT pg_sleep(600)"})
+    void session_onASocket_survivesAnInterruptAndCanBeCancelled(String address, String longQuery) throws Exception {
+        linkMariaDbSocket(mariaDb.primary());
+        linkPostgresSocket();
+        try (Connection session = logins.logIn(address).connect();
+                Statement statement = session.createStatement()) {
+            Thread.currentThread().interrupt();
+            String large;
+            try {
+                large = Sql.text(session, "SELECT ?", "x".repeat(2_000_000));
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+            assertThat(large).hasSize(2_000_000);
+            FutureTask<Boolean> running = new FutureTask<>(() -> statement.execute(longQuery));
+            Thread.ofPlatform().daemon().start(running);
+            Eventually.eventually("the statement is cancelled", () -> cancel(statement) && running.isDone());
+        }
+    }
+
+    private static boolean cancel(Statement statement) {
+        try {
+            statement.cancel();
+            return true;
+        } catch (SQLException failure) {
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    /** The session was not encrypted, and a server with the certificate of another authority was accepted. */
+    @Test
+    void logIn_toMariaDb_usesTlsAsMysqlDoes() throws IOException, SQLException, ServerException {
+        LabCertificates certificates = mariaDb.certificates().orElseThrow();
+        String address = "mysql://" + mariaDb.primary().address() + "/shop";
+        logins.writeOptions("user=job", "password=secret");
+        Database preferred = logins.logIn(address);
+        assertThat(query(preferred, MARIADB_CIPHER)).isNotEmpty();
+        assertThat(preferred.tls().mode()).isEqualTo(Tls.Mode.REQUIRED);
+        assertThat(query(logins.logIn(address + "?ssl-mode=DISABLED"), MARIADB_CIPHER))
+                .isEmpty();
+
+        logins.writeOptions(
+                "user=job", "password=secret", "ssl-verify-server-cert", "ssl-ca=" + certificates.authority());
+        assertThat(query(logins.logIn(address), MARIADB_CIPHER)).isNotEmpty();
+        nodeSession(logins.logIn(address)).close();
+
+        logins.writeOptions("user=job", "password=secret", "ssl-ca=" + certificates.stranger());
+        assertThat(logins.errorOf(address)).contains("certification path");
+        assertThatExceptionOfType(ServerException.class)
+                .isThrownBy(() -> nodeSession(new Database(logins.find(address))))
+                .withMessageContaining("TLS failed");
+    }
+
+    @Test
+    void logIn_toMariaDbWithoutTls_isPlainUnlessAnAuthorityIsNamed() throws IOException, SQLException, ServerException {
+        LabCluster plain = SharedLab.reset();
+        String address = "mysql://" + plain.primary().address() + "/information_schema";
+        logins.writeOptions(
+                "user=" + plain.rootUser().name(),
+                "password=" + plain.rootUser().password());
+        Database database = logins.logIn(address);
+        assertThat(query(database, MARIADB_CIPHER)).isEmpty();
+        assertThat(database.tls()).isEqualTo(Tls.DISABLED);
+        nodeSession(database).close();
+        assertThat(logins.errorOf(address + "?ssl-ca="
+                        + mariaDb.certificates().orElseThrow().authority()))
+                .contains("ssl not enabled in the server");
+    }
+
+    /** The job got in with a key store, and the node that watches for it did not. */
+    @Test
+    void logIn_toMariaDbWithAClientCertificate_worksForJobAndNode() throws IOException, SQLException, ServerException {
+        LabCertificates certificates = mariaDb.certificates().orElseThrow();
+        String address = "mysql://certified@" + mariaDb.primary().address() + "/shop";
+        assertThat(logins.errorOf(address)).contains("Access denied");
+        logins.writeOptions("ssl-cert=" + certificates.serverCertificate(), "ssl-key=" + certificates.serverKey());
+        Database database = logins.logIn(address);
+        nodeSession(database).close();
+        assertThat(database.notConfigurable()).singleElement().asString().contains("client certificate");
+        logins.writeOptions("ssl-cert=" + certificates.serverCertificate(), "ssl-key=" + home + "/missing.key");
+        assertThat(logins.errorOf(address)).contains("cannot read the private key " + home + "/missing.key");
+    }
+
+    @Test
+    void logIn_toPostgresWithAClientCertificate_worksForJobAndNode() throws IOException, SQLException, ServerException {
+        LabCertificates certificates = postgres.certificates().orElseThrow();
+        Path directory = Files.createDirectory(home.resolve(".postgresql"));
+        Files.copy(certificates.authority(), directory.resolve("root.crt"));
+        Files.copy(certificates.serverCertificate(), directory.resolve("postgresql.crt"));
+        Files.copy(certificates.serverKey(), directory.resolve("postgresql.key"));
+        String address = "hostaddr=127.0.0.1 user=localhost dbname=shop sslmode=verify-full host=";
+        nodeSession(logins.logIn(address + "localhost")).close();
+        assertThat(logins.errorOf(address + "other.invalid")).contains("other.invalid could not be verified");
+    }
+
+    /** The account may only log in without TLS, and with the password in clear, as with LDAP. */
+    @Test
+    void nodeSession_onPostgres_acceptsWhatTheJobAccepted() throws SQLException, ServerException {
+        logins.environment.put("PGPASSWORD", "secret");
+        try (ServerSession _ = nodeSession(logins.logIn("host=127.0.0.1 user=plain dbname=shop"))) {
+            assertThat(postgres.primary()
+                            .queryText("select ssl from pg_stat_ssl join pg_stat_activity using (pid)"
+                                    + " where usename = 'plain' and application_name = 'freno'"))
+                    .isEqualTo("f");
+        }
+    }
+
+    /** Executes each GRANT that an error prints until the statements succeed, and returns those GRANTs. */
+    private List<String> followAdvice(Database administrator, String address, String... statements)
+            throws SQLException {
+        List<String> followed = new ArrayList<>();
+        for (String error; !(error = logins.errorOf(address, statements)).isEmpty(); ) {
+            List<String> grants = error.lines()
+                    .map(String::strip)
+                    .filter(line -> line.startsWith("GRANT "))
+                    .toList();
+            assertThat(grants).as(error).isNotEmpty().noneMatch(followed::contains);
+            try (Connection session = administrator.connect()) {
+                for (String grant : grants) {
+                    Sql.execute(session, grant);
+                }
+            }
+            followed.addAll(grants);
+        }
+        return followed;
+    }
+
+    @Test
+    void explain_onMariaDb_printsGrantsThatWork() throws IOException, SQLException {
+        linkMariaDbSocket(mariaDb.primary());
+        mariaDb.primary()
+                .execute(
+                        "create user newcomer",
+                        "create table shop.carts (id int primary key)",
+                        "create table only_in_mariadb.gone (id int)");
+        Database root = logins.logIn("mysql:///shop");
+        String address = "mysql://newcomer@" + mariaDb.primary().address() + "/shop";
+        assertThat(followAdvice(root, address, "DELETE FROM carts WHERE id IN (SELECT id FROM only_in_mariadb.gone)"))
+                .containsExactly(
+                        "GRANT SELECT, DELETE ON `shop`.`carts` TO 'newcomer'@'%';",
+                        "GRANT SELECT ON `only_in_mariadb`.`gone` TO 'newcomer'@'%';");
+        Database newcomer = logins.logIn(address);
+        try (Connection session = newcomer.connect()) {
+            mariaDb.primary().execute(newcomer.grant(session, Right.LIST_REPLICAS));
+        }
+        assertThat(logins.errorOf(address, "SHOW SLAVE HOSTS", "SHOW ALL SLAVES STATUS"))
+                .isEmpty();
+    }
+
+    @Test
+    void explain_onPostgres_printsGrantsThatWork() throws IOException, SQLException {
+        linkPostgresSocket();
+        Database superuser = logins.logIn("postgresql:///shop");
+        try (Connection session = superuser.connect()) {
+            Sql.execute(
+                    session, "CREATE SCHEMA sales; CREATE TABLE sales.\"Carts\" (id int); CREATE TABLE gone (id int)");
+        }
+        logins.environment.put("PGPASSWORD", "secret");
+        assertThat(followAdvice(
+                        superuser,
+                        "postgresql://job@127.0.0.1/shop",
+                        "DELETE FROM sales.\"Carts\" WHERE id IN (SELECT id FROM gone)"))
+                .containsExactly(
+                        "GRANT USAGE ON SCHEMA sales TO job;",
+                        "GRANT SELECT, DELETE ON sales.\"Carts\" TO job;",
+                        "GRANT SELECT ON public.gone TO job;");
+    }
+
+    /** A job that began with WITH, and found no rows, ended with "invalid name syntax" on PostgreSQL 15. */
+    @ParameterizedTest
+    @CsvSource({"''", "two words", "a.b.c.d"})
+    void hiddenRows_ofATextThatIsNoName_isEmpty(String table) throws IOException, SQLException {
+        linkPostgresSocket();
+        Database database = logins.logIn("shop");
+        try (Connection session = database.connect()) {
+            assertThat(database.hiddenRows(session, table)).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package dev.freno.cli;
+
+import static dev.freno.cli.Logins.nodeSession;
+import static dev.freno.cli.Logins.query;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.login.Database;
+import dev.freno.cli.login.Right;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.lab.MySqlServer;
+import dev.freno.server.stores.probe.ServerException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The logins in which MySQL differs from MariaDB. */
+@Tag("mysql")
+class LoginsMySqlIT {
+    private static MySqlServer server;
+
+    @TempDir
+    private Path home;
+
+    private Logins logins;
+
+    @BeforeAll
+    static void start() {
+        server = MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 1);
+        server.execute(
+                "create database shop",
+                "create table shop.t (id int primary key)",
+                "insert into shop.t values (1), (2), (3)",
+                "create user job identified by 'secret'",
+                "create user certified require x509",
+                "grant all on shop.* to job, certified");
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @BeforeEach
+    void createHome() throws IOException {
+        logins = new Logins(home);
+        Files.createSymbolicLink(logins.mySqlSocket(), Path.of(server.queryText("select @@socket")));
+    }
+
+    private static String byTcp(String user) {
+        return "mysql://" + user + "@" + server.address() + "/shop";
+    }
+
+    /** For the first login after a restart, caching_sha2_password wants the password itself. */
+    @Test
+    void logIn_byTheSocketWithAnUncachedPassword_worksForJobAndNode()
+            throws IOException, SQLException, ServerException {
+        logins.writeOptions("user=job", "password=secret");
+        server.execute("flush privileges");
+        Database database = logins.logIn("shop");
+        assertThat(database.url().server()).hasToString("localhost:" + server.port());
+        server.execute("flush privileges");
+        nodeSession(database).close();
+    }
+
+    /** MySQL generates these files itself, with the key in PKCS #1. */
+    @Test
+    void logIn_withTheCertificatesThatMySqlGenerates_worksForJobAndNode()
+            throws IOException, SQLException, ServerException {
+        String data = server.queryText("select @@datadir");
+        logins.writeOptions(
+                "ssl-ca=" + data + "ca.pem",
+                "ssl-cert=" + data + "client-cert.pem",
+                "ssl-key=" + data + "client-key.pem");
+        Database database = logins.logIn(byTcp("certified"));
+        assertThat(query(database, "SELECT CURRENT_USER()")).isEqualTo("certified@%");
+        nodeSession(database).close();
+    }
+
+    /** The end of a job was never committed, and a list of keys ended after sql_select_limit rows. */
+    @Test
+    void connect_whateverTheGlobalSettings_commitsAndReadsAllRows() throws IOException, SQLException {
+        logins.writeOptions("password=secret");
+        try (Connection administrator = server.connect()) {
+            Sql.execute(
+                    administrator,
+                    "SET GLOBAL autocommit = 0, GLOBAL sql_select_limit = 1, GLOBAL completion_type = 1");
+            try (Connection session = logins.logIn(byTcp("job")).connect()) {
+                assertThat(Sql.text(session, "SELECT CONCAT(@@autocommit, ' ', @@completion_type)"))
+                        .isEqualTo("1 NO_CHAIN");
+                assertThat(Sql.column(session, "SELECT id FROM t")).hasSize(3);
+            } finally {
+                Sql.execute(
+                        administrator,
+                        "SET GLOBAL autocommit = 1, GLOBAL sql_select_limit = DEFAULT, GLOBAL completion_type = DEFAULT");
+            }
+        }
+    }
+
+    @Test
+    void explain_printsGrantsThatWork() throws SQLException {
+        server.execute("create user reader", "grant select on shop.t to reader");
+        String delete = "DELETE FROM t WHERE id = 0";
+        String grant = "GRANT SELECT, DELETE ON `shop`.`t` TO 'reader'@'%';";
+        assertThat(logins.errorOf(byTcp("reader"), delete)).endsWith(grant);
+        Database reader = logins.logIn(byTcp("reader"));
+        try (Connection session = reader.connect()) {
+            server.execute(grant, reader.grant(session, Right.LIST_REPLICAS));
+        }
+        assertThat(logins.errorOf(byTcp("reader"), delete, "SHOW REPLICAS", "SHOW REPLICA STATUS"))
+                .isEmpty();
+    }
+}

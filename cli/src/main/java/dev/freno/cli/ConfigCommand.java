@@ -40,6 +40,8 @@ final class ConfigCommand extends CommandGroup {
     /** One of the files that {@code serve} reads without being told. */
     private static final String USUAL = "conf/freno.conf.json";
 
+    private static final int ORIGINAL_PORT = 8087;
+
     private static final String STANDARD_OUTPUT = "-";
 
     private static final Duration RELOAD_LIMIT = Duration.ofSeconds(20);
@@ -143,7 +145,8 @@ final class ConfigCommand extends CommandGroup {
         ConfigSources sources = Configurations.sources(file);
         ConfigResult result = Configurations.load(sources, Overrides.NONE);
         NodeConfig checked = Configurations.config(result, out());
-        OriginalNotes.of(sources, Features.PLUGINS).forEach(note -> out().println("note: " + note));
+        List<Problem> originalNotes = OriginalNotes.of(sources, Features.PLUGINS);
+        originalNotes.forEach(note -> out().println("note: " + note));
         if (checked == null) {
             if (!ServiceUser.isRoot()
                     && result instanceof ConfigResult.Invalid invalid
@@ -166,6 +169,10 @@ final class ConfigCommand extends CommandGroup {
         int stores = checked.stores().size();
         show((file == null ? "" : file + ": ") + "fine, " + stores + (stores == 1 ? " store" : " stores")
                 + whatRuns(sources));
+        if (checked.listenPort() == ORIGINAL_PORT && originalNotes.isEmpty() && stores > 0) {
+            out().println("note: the node listens on port " + ORIGINAL_PORT + ", the default of ListenPort. Clients ask"
+                    + " port 9777 unless FRENO_URL names another");
+        }
         String open = checked.openAccess();
         if (open != null) {
             out().println("note: " + open);

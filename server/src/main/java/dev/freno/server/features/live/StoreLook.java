@@ -94,7 +94,7 @@ public final class StoreLook {
                                 ? "it requires " + blocker.store().name() + ", which refuses writes"
                                 : isRefusedElsewhere
                                         ? "another group of the share domain reports it as unhealthy"
-                                        : worst == null ? withoutHosts(report.inventory()) : null;
+                                        : worst == null ? withoutHosts(report.inventory(), verdict.reason()) : null;
         Cause cause = verdict.allows() ? null : report.cause(decisive);
         String hint = cause == null
                 ? hint(report, now)
@@ -245,9 +245,14 @@ public final class StoreLook {
         };
     }
 
-    /** Why a store may have no hosts. */
-    private static @Nullable String withoutHosts(InventoryState inventory) {
-        return inventory.isFailing() && inventory.hosts() == 0 ? "it has no hosts yet: " + inventory.failure() : null;
+    /** Why a store has no host that counts; null if it has one, or if the reason is not known. */
+    private static @Nullable String withoutHosts(InventoryState inventory, Reason reason) {
+        if (inventory.isFailing()) {
+            return inventory.hosts() == 0 ? "it has no hosts yet: " + inventory.failure() : null;
+        }
+        return reason == Reason.NO_HOSTS && inventory.hosts() > 0
+                ? "none of its hosts counts: each is skipped, ignored, or the primary"
+                : null;
     }
 
     /** What an operator should know although nobody may have to wait for it; null for nothing. */

@@ -130,7 +130,8 @@ final class ConfigCommand extends CommandGroup {
             description = {
                 "Find all mistakes in a configuration.",
                 "If it was written for the original freno, this also lists the keys that have another meaning here.",
-                "Exit code 0: no mistake was found; 1: there is one, a store or a TLS setting is ignored, or a file cannot be read."
+                "Exit code 0: no mistake was found; 1: there is one, a store or a TLS setting is ignored,"
+                        + " or a file cannot be read."
             })
     int check(
             @Mixin ConfigFile config,

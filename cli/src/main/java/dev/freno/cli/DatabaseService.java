@@ -31,8 +31,8 @@ record DatabaseService(NodeConfig node, ServedDatabase database, Consumer<String
             started(server, reload);
         });
         if (!hasStarted.get()) {
-            err.println(
-                    "note: --http-port names another port. If the installed service has this one, 'sudo systemctl stop freno' frees it");
+            err.println("note: --http-port names another port. If the installed service has this one,"
+                    + " 'sudo systemctl stop freno' frees it");
             err.flush();
         }
         return exitCode;
@@ -54,12 +54,13 @@ record DatabaseService(NodeConfig node, ServedDatabase database, Consumer<String
 
     /** What the service prints when it is ready: what it watches, and where to ask. */
     static String greeting(String title, String replicas, String url, StoreKey store) {
-        return """
-                %s
-                %s
-                Check:  %s/check/APP/%s
-                Page:   %s/
-                Throttles and skipped hosts end with this process. To keep them: freno config init --database URL""".formatted(title, replicas, url, path(store), url);
+        return String.join(
+                "\n",
+                title,
+                replicas,
+                "Check:  " + url + "/check/APP/" + path(store),
+                "Page:   " + url + "/",
+                "Throttles and skipped hosts end with this process. To keep them: freno config init --database URL");
     }
 
     /** The end of a check's URL, such as {@code mysql/shop}. */

@@ -24,7 +24,7 @@ record FoundConfiguration(Database database, ServedDatabase store, Map<String, S
                 + "  // "
                 + (isMySql()
                         ? "The primary and the replicas that freno has found. Add each new replica to Hosts."
-                        : "The primary reports the lag of its standbys. To follow a failover, list all servers: see docs/postgresql.md.")
+                        : "The primary reports the lag of its standbys. " + "To follow a failover, list all servers.")
                 + "\n  \"Stores\": " + store.toJson(loginKeys(), "  ") + "\n}\n";
     }
 
@@ -60,7 +60,9 @@ record FoundConfiguration(Database database, ServedDatabase store, Map<String, S
         return keys;
     }
 
-    /** The variable from which this command took the password, so that the file works in the same shell; or freno's own. */
+    /**
+     * The variable from which this command took the password, so that the file works in the same shell; or freno's own.
+     */
     private String passwordVariable() {
         String usual = isMySql() ? "MYSQL_PWD" : "PGPASSWORD";
         return database.url().password().equals(environment.get(usual)) ? usual : OWN_VARIABLE;

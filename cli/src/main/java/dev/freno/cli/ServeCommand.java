@@ -24,7 +24,8 @@ import picocli.CommandLine.ParameterException;
 @Command(
         description = {
             "Run a node: watch databases and answer checks.",
-            "With --database, the node needs no file: it finds the replicas, listens on 127.0.0.1:9777, and keeps its rules in memory."
+            "With --database, the node needs no file: it finds the replicas, listens on 127.0.0.1:9777,"
+                    + " and keeps its rules in memory."
         },
         sortOptions = false)
 final class ServeCommand extends FrenoCommand {
@@ -52,7 +53,8 @@ final class ServeCommand extends FrenoCommand {
         WatchFlags.refuse(
                 line,
                 Stream.of("--config", "--raft-bind", "--raft-nodes", "--raft-datadir", "--force-leadership"),
-                "not with --database, whose node has no files and no group. 'freno config init --database URL' writes a configuration");
+                "not with --database, whose node has no files and no group."
+                        + " 'freno config init --database URL' writes a configuration");
         NodeConfig node;
         try {
             int port = flags.httpPort == null || flags.httpPort == 0 ? DATABASE_PORT : flags.httpPort;

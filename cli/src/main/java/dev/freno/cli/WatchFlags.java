@@ -16,7 +16,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The flags with which {@code freno serve} and {@code freno config init} find a store from the address of its primary. */
+/**
+ * The flags with which {@code freno serve} and {@code freno config init} find a store from the address of its primary.
+ */
 final class WatchFlags {
     /** Below this threshold, freno cannot measure the lag of MySQL by position. */
     private static final Duration LEAST_MYSQL_LAG = Duration.ofMillis(20);

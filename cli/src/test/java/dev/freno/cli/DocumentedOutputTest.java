@@ -191,8 +191,8 @@ class DocumentedOutputTest {
     private String statusWithHosts() {
         try (FakeFreno node = FakeFreno.ours().says("/now", """
                 {"You": {"Name": null, "May": "observe"}, "Now": 1767323045000, "Leader": "a",
-                 "Stores": [{"Name": "mysql/shop", "Short": "shop", "Threshold": 1, "Unit": "s", "Reason": "OK", "Value": 0.012,
-                             "Load": 0.012, "Waiting": [],
+                 "Stores": [{"Name": "mysql/shop", "Short": "shop", "Threshold": 1, "Unit": "s", "Reason": "OK",
+                             "Value": 0.012, "Load": 0.012, "Waiting": [],
                              "Hosts": [{"Name": "db2:3306", "Value": 0.012},
                                        {"Name": "db3:3306", "Value": 0.009}]}]}""")) {
             return run(node, "status", "--hosts");

@@ -13,8 +13,8 @@ import java.util.Map;
 /**
  * The replicas that are connected to a MySQL or MariaDB server, as that server lists them. Immutable.
  *
- * @param problem for {@link Outcome#REFUSED} and {@link Outcome#MAYBE_REPLICAS}, why the replicas cannot be listed and what
- *     to do, as the rest of a sentence that begins with the server's name; otherwise empty
+ * @param problem for {@link Outcome#REFUSED} and {@link Outcome#MAYBE_REPLICAS}, why the replicas cannot be listed and
+ *     what to do, as the rest of a sentence that begins with the server's name; otherwise empty
  */
 record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
     private static final int VALIDATION_SECONDS = 5;
@@ -54,7 +54,9 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
             return "server-id-" + serverId;
         }
 
-        /** Where the replica may be. Without {@code report_host}, each host that reads the binary log is a candidate. */
+        /**
+         * Where the replica may be. Without {@code report_host}, each host that reads the binary log is a candidate.
+         */
         List<InstanceKey> candidateAddresses(Connection source) throws SQLException {
             List<String> hosts = !host.isEmpty()
                     ? List.of(host)
@@ -134,7 +136,9 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
         }
     }
 
-    /** Describes a failed login to a replica: the address, the error, and the {@code GRANT} if the account is refused. */
+    /**
+     * Describes a failed login to a replica: the address, the error, and the {@code GRANT} if the account is refused.
+     */
     static String describeFailure(Database database, Connection source, InstanceKey address, SQLException failure)
             throws SQLException {
         String error = String.valueOf(failure.getMessage())

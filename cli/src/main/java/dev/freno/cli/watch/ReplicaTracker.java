@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps track of the replicas of a MySQL or MariaDB primary while the service runs. It lists the replicas of every known
- * server, so it also finds replicas of replicas, and those of a promoted replica after a failover.
+ * Keeps track of the replicas of a MySQL or MariaDB primary while the service runs. It lists the replicas of every
+ * known server, so it also finds replicas of replicas, and those of a promoted replica after a failover.
  *
  * <p>A replica is never forgotten. {@code SHOW REPLICAS} lists only connected replicas, and a replica that has
  * disconnected is the one that falls behind.

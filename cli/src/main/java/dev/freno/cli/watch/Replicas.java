@@ -21,8 +21,8 @@ import java.util.Set;
  * @param connected the {@code server_id} of each replica that MySQL or MariaDB lists, watched or not
  * @param names the names of the replicas that are watched
  * @param logins the addresses at which freno logs in to watch them; empty if the primary reports their lag
- * @param missing why some replicas cannot be watched, as the rest of a sentence that begins with the primary's name; empty
- *     if all can be watched
+ * @param missing why some replicas cannot be watched, as the rest of a sentence that begins with the primary's name;
+ *     empty if all can be watched
  */
 public record Replicas(Set<String> connected, List<String> names, List<InstanceKey> logins, String missing) {
     /**
@@ -31,7 +31,8 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
      */
     private static final String STANDBYS = """
             SELECT application_name, host(client_addr) AS address, state FROM pg_stat_replication
-            WHERE (state IS NULL OR replay_lsn IS NOT NULL) AND pid IN (SELECT pid FROM pg_stat_activity WHERE datid IS NULL)
+            WHERE (state IS NULL OR replay_lsn IS NOT NULL)
+              AND pid IN (SELECT pid FROM pg_stat_activity WHERE datid IS NULL)
             """;
 
     /** Replicas that can all be watched. */
@@ -44,7 +45,9 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
         return new Replicas(Set.of("unknown"), List.of(), List.of(), why);
     }
 
-    /** Returns the replicas that the options name, or else finds all replicas of the primary. Leaves out ignored ones. */
+    /**
+     * Returns the replicas that the options name, or else finds all replicas of the primary. Leaves out ignored ones.
+     */
     public static Replicas of(Database database, Connection primary, WatchOptions options) throws SQLException {
         List<InstanceKey> named = options.replicas();
         if (options.ignoresReplicas()) {

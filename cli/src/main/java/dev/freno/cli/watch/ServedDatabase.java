@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of {@code freno serve --database} and {@code freno config init --database}: the primary at one address, with
- * the replicas that freno finds there. The store is named after the database.
+ * The store of {@code freno serve --database} and {@code freno config init --database}: the primary at one address,
+ * with the replicas that freno finds there. The store is named after the database.
  *
  * <p>Thread-safe.
  */
@@ -52,8 +52,8 @@ public final class ServedDatabase implements AutoCloseable {
     /**
      * What the store is built from.
      *
-     * @param lonePrimary a MySQL primary that is the only host which is not skipped, so that there is no lag to measure;
-     *     otherwise null
+     * @param lonePrimary a MySQL primary that is the only host which is not skipped, so that there is no lag to
+     *     measure; otherwise null
      */
     private record Hosts(Found found, @Nullable InstanceKey lonePrimary) {}
 
@@ -201,7 +201,9 @@ public final class ServedDatabase implements AutoCloseable {
                 : List.of(database.url().server() + " " + atStart.missing());
     }
 
-    /** The lines that the service prints at its start about replicas that hold all jobs because they cannot be watched. */
+    /**
+     * The lines that the service prints at its start about replicas that hold all jobs because they cannot be watched.
+     */
     public List<String> warnings() {
         return atStart.missing().isEmpty()
                 ? found.unwatchable().entrySet().stream()

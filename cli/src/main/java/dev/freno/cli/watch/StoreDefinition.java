@@ -14,11 +14,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the configuration of the one store of a database, either for a node in this process or as text for a file. Both
- * come from the same keys, so a file behaves like the command that wrote it. Not thread-safe.
+ * Builds the configuration of the one store of a database, either for a node in this process or as text for a file.
+ * Both come from the same keys, so a file behaves like the command that wrote it. Not thread-safe.
  */
 public final class StoreDefinition {
-    /** The highest {@code Threads_running} at which jobs may write to a MySQL server that has no replicas to protect. */
+    /**
+     * The highest {@code Threads_running} at which jobs may write to a MySQL server that has no replicas to protect.
+     */
     static final int MAX_THREADS_RUNNING = 40;
 
     private static final String INDENT = "  ";
@@ -62,7 +64,9 @@ public final class StoreDefinition {
         return this;
     }
 
-    /** Adds the metric {@code load}, for a MySQL server without watched replicas. {@code --ignore load} only watches it. */
+    /**
+     * Adds the metric {@code load}, for a MySQL server without watched replicas. {@code --ignore load} only watches it.
+     */
     public StoreDefinition withLoadMetric() {
         return withMetric("load", "MetricQuery", "threads-running")
                 .withMetric("load", "ThrottleThreshold", MAX_THREADS_RUNNING)

@@ -30,7 +30,9 @@ final class TrackedServer implements AutoCloseable {
         return address;
     }
 
-    /** The {@code server_id} at the last login. It changes if the address is a DNS name that moves to another server. */
+    /**
+     * The {@code server_id} at the last login. It changes if the address is a DNS name that moves to another server.
+     */
     String serverId() {
         return serverId;
     }
@@ -63,7 +65,9 @@ final class TrackedServer implements AutoCloseable {
         retry.reset();
     }
 
-    /** Closes the connection, and opens the next one after a pause. A global {@code GRANT} affects only new sessions. */
+    /**
+     * Closes the connection, and opens the next one after a pause. A global {@code GRANT} affects only new sessions.
+     */
     void reconnectLater() {
         close();
         retry.postpone();

@@ -41,8 +41,8 @@ public sealed interface Verdict {
      * @param reason that of the decisive finding; {@code SHARE_DOMAIN} where the store is fine here, and another leader of
      *     the share domain finds it unhealthy; that of a required store where only such a one refuses
      * @param decisive the finding that decided: the first that fails, or the worst relative to its threshold
-     * @param lag the finding that an answer with status 200 reports as its value: the replication lag, because clients of
-     *     the original freno read that value as seconds. The decisive finding if the store's lag has no value
+     * @param lag the finding that an answer with status 200 reports as its value: the replication lag, because clients
+     *     of the original freno read that value as seconds. The decisive finding if the store's lag has no value
      * @param findings one for each metric of the store, in their order
      * @param required what the stores that it requires were found to be; null where it requires none
      */

@@ -412,7 +412,9 @@ public final class ConfigKeys {
         }
     }
 
-    /** Whether an unknown key is a section of {@code Stores}, or contains clusters or hosts outside of a known cluster. */
+    /**
+     * Whether an unknown key is a section of {@code Stores}, or contains clusters or hosts outside of a known cluster.
+     */
     private static boolean describesStore(Json member) {
         String path = member.place().path();
         if (path.equals("Stores." + member.name())) {

@@ -54,8 +54,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Returns the configuration of a single node that reads no file and writes none. It has no stores yet, and all other
-     * keys have their defaults.
+     * Returns the configuration of a single node that reads no file and writes none. It has no stores yet, and all
+     * other keys have their defaults.
      *
      * @param host the address for HTTP
      * @throws IllegalArgumentException naming the flag, if the port is not valid

@@ -20,7 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The state of one reading of a configuration: the environment variables, and the problems found so far. Not thread-safe. */
+/**
+ * The state of one reading of a configuration: the environment variables, and the problems found so far. Not
+ * thread-safe.
+ */
 final class Context {
     /** The longest text of a problem or warning, and the longest path; what is longer is cut. */
     static final int MAX_LENGTH = 400;

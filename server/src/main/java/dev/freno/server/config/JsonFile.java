@@ -53,7 +53,9 @@ public final class JsonFile {
         this.context = context;
     }
 
-    /** Returns the file's object, or null after reporting a problem. A missing optional file is null without a problem. */
+    /**
+     * Returns the file's object, or null after reporting a problem. A missing optional file is null without a problem.
+     */
     static @Nullable Json read(Path file, boolean mustExist, Context context) {
         Place place = new Place(file.toString(), 0, "");
         try (InputStream in = Files.newInputStream(file)) {

@@ -82,9 +82,9 @@ public sealed interface SourceSettings {
     /**
      * A fixed list of hosts.
      *
-     * @param unwatchable those of the hosts that stand for a replica which the primary lists, but which freno cannot log
-     *     in to, each with the reason. freno does not connect to such a host: the host fails with its reason until an
-     *     operator skips it. Only {@code freno serve --database} has such hosts
+     * @param unwatchable those of the hosts that stand for a replica which the primary lists, but which freno cannot
+     *     log in to, each with the reason. freno does not connect to such a host: the host fails with its reason until
+     *     an operator skips it. Only {@code freno serve --database} has such hosts
      */
     record Static(List<InstanceKey> hosts, Map<InstanceKey, String> unwatchable) implements SourceSettings {
         public Static {

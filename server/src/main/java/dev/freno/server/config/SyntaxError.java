@@ -26,8 +26,8 @@ record SyntaxError(int line, int column, String reason) {
     /**
      * Explains the failure of a parser that has read these bytes.
      *
-     * <p>The file is parsed once more as text. A parser of bytes counts columns in bytes, and reports a character beyond
-     * ASCII, such as a curly quote, as invalid UTF-8.
+     * <p>The file is parsed once more as text. A parser of bytes counts columns in bytes, and reports a character
+     * beyond ASCII, such as a curly quote, as invalid UTF-8.
      */
     static SyntaxError of(byte[] bytes, JacksonException failure, JsonFactory factory) throws IOException {
         String text = decode(bytes);

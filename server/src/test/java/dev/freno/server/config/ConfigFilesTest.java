@@ -196,8 +196,8 @@ class ConfigFilesTest {
     @Test
     void load_whenJsonIsBroken_theProblemNamesLineAndColumnAndNoContent() {
         assertThat(fixture.problems("{\n  \"Password\": hunter2\n}"))
-                .containsExactly(
-                        "freno.json:2: not valid JSON in line 2, column 15: unexpected 'h': write text in double quotes");
+                .containsExactly("freno.json:2: not valid JSON in line 2, column 15:"
+                        + " unexpected 'h': write text in double quotes");
     }
 
     /**

@@ -50,7 +50,8 @@ public record MySqlSettings(
     private static final String SCHEMA = "information_schema";
     private static final String COARSE = "is below " + MySqlKind.LEAST_PROVEN
             + ", so freno uses Seconds_Behind_Source, which has whole seconds and is 0 on a slow or dead link. Set it"
-            + " to 1 to measure the true lag. To keep it, write \"MetricQuery\": \"replication-lag\", \"Ask\": \"replicas\"";
+            + " to 1 to measure the true lag. To keep it, write \"MetricQuery\": \"replication-lag\","
+            + " \"Ask\": \"replicas\"";
 
     public MySqlSettings {
         queries = List.copyOf(queries);

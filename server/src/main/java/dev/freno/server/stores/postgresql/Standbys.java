@@ -25,8 +25,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the lag of standbys from {@code pg_stat_replication} on their primary, so that freno need not log in to them.
- * It remembers standbys that have disconnected, because the view no longer lists them.
+ * Measures the lag of standbys from {@code pg_stat_replication} on their primary, so that freno need not log in to
+ * them. It remembers standbys that have disconnected, because the view no longer lists them.
  *
  * <p>Thread-safe: after a failover another server is asked.
  */

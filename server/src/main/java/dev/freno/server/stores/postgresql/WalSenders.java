@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Counts the standbys behind the rows of {@code pg_stat_replication} that have one name, so that freno notices if one of
- * them disconnects. Standbys share a name if they have no {@code cluster_name} and connect from one address.
+ * Counts the standbys behind the rows of {@code pg_stat_replication} that have one name, so that freno notices if one
+ * of them disconnects. Standbys share a name if they have no {@code cluster_name} and connect from one address.
  *
  * <p>Counting rows is not enough: after a network failure, a standby has a new WAL sender while its old one remains for
  * up to {@code wal_sender_timeout}. The old sender never gets another reply. So a sender counts only if its standby has

@@ -171,9 +171,9 @@ class PageIT {
             open(node, "");
             browser.await("h1", "Both stores take writes");
             // The curves of few stores were 225 px wide on an empty screen.
-            assertThat(browser.eval(
-                                    "[...document.querySelectorAll('.cell canvas')].reduce((sum, one) => sum + one.clientWidth, 0)"
-                                            + " / document.querySelector('.cells').clientWidth")
+            assertThat(browser.eval("[...document.querySelectorAll('.cell canvas')]"
+                                    + ".reduce((sum, one) => sum + one.clientWidth, 0)"
+                                    + " / document.querySelector('.cells').clientWidth")
                             .asDouble())
                     .isGreaterThan(0.95);
             inspect("well");

@@ -55,6 +55,18 @@ class StoreLookTest {
         return shown(new StoreReport(state, report.hosts(), false, report.inventory(), List.of(), Map.of()));
     }
 
+    /** People read "No hosts found" of a store whose hosts they had skipped. */
+    @Test
+    void put_whenAllHostsAreSkipped_saysThatNoneCounts() {
+        LiveStore store = new LiveStore(new StoreSpec(
+                new StoreKey("mysql", "main"), List.of(new MetricSpec("lag", 1, 1_000_000)), IgnoreRules.NONE));
+        store.hostsChanged(List.of(HOST), NOW);
+        store.statusesChanged((_, _) -> HostStatus.SKIPPED, NOW);
+        assertThat(shown(store.report(new InventoryState("static list", 1, 0L, null, null)))
+                        .text("Failure"))
+                .contains("each is skipped");
+    }
+
     private static ApiDescription api() {
         try (InputStream file = StoreLook.class.getResourceAsStream("/dev/freno/site/pages/openapi.json")) {
             return new ApiDescription(new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8));

@@ -12,7 +12,8 @@ export const noStores = () => still(h('h1', null, 'No stores yet'),
   "main1": { "StaticHostsSettings": {
     "Hosts": ["replica1.example.com"]
   } }
-} } }`), h('p', null, h('code', null, 'freno config check'), ' tells all that is wrong, at once.'))
+} } }`), h('p', null, h('code', null, 'freno config check'), ' tells all that is wrong, at once.'),
+  h('p', null, 'For one database, no file is needed: ', h('code', null, 'freno serve --database mysql://freno@db1/shop')))
 
 /** Shown where the node wants a login, and to those who may look and want to do more. */
 export function login(state, { go }) {

@@ -9,6 +9,7 @@ import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
 import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.MatchCount;
 import dev.freno.client.change.RetryPolicy;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
@@ -153,14 +154,14 @@ public final class ChangeRun {
                 walk.report();
                 return true;
             } catch (InterruptedException stopped) {
-                view.end(walk.canResume() ? "The same command continues from here." : STARTS_OVER);
+                view.end(loop.canResume() ? "The same command continues from here." : STARTS_OVER);
                 if (newcomer != null) {
                     throw new IllegalStateException(newcomer, stopped);
                 }
                 return false;
             } catch (SQLException failed) {
                 String next =
-                        walk.canResume() ? "When that is fixed, the same command continues from here." : STARTS_OVER;
+                        loop.canResume() ? "When that is fixed, the same command continues from here." : STARTS_OVER;
                 view.end(loop.hasChanged() ? next : "");
                 throw failed;
             } catch (IllegalStateException failed) {
@@ -274,9 +275,10 @@ public final class ChangeRun {
             trial.examples().forEach(row -> view.say("  " + row));
             trial.warnings().forEach(warning -> view.say("Warning: " + warning));
             try {
-                ChangeJob.Count count = walk.count();
+                MatchCount count = walk.startCount();
                 if (count != null) {
-                    view.say(ChangeView.number(count.matching()) + " rows match" + estimate(trial, count.matching()));
+                    long rows = count.rows();
+                    view.say(ChangeView.number(rows) + " rows match" + estimate(trial, rows));
                 }
             } catch (SQLException failed) {
                 view.say("The rows that match cannot be counted, so the time is unknown: "

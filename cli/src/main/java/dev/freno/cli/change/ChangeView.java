@@ -46,7 +46,7 @@ final class ChangeView implements ThrottleListener {
 
     private long changedBefore;
 
-    private Step.Ready earlier = new Step.Ready("", "", 0, 0, false, false);
+    private Step.Ready earlier = new Step.Ready("", "", 0, 0, false, false, List.of(), Step.AfterStop.RESUMES);
     private boolean isOver;
     private @Nullable Answer refusal;
     private long refusedMillis;

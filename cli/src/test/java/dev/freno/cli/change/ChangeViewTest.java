@@ -45,7 +45,7 @@ class ChangeViewTest {
     }
 
     private void progressed(long changed, boolean finished) {
-        view.progressed(new Step.Done(2, changed, 2_000, changed, "", Duration.ZERO, finished));
+        view.progressed(new Step.Done(2, changed, 2_000, changed, "", Duration.ZERO, finished, List.of(), 0));
     }
 
     /** Passes half a minute, after which there is a line. */
@@ -88,7 +88,7 @@ class ChangeViewTest {
     /** Jobs on new tables of PostgreSQL stood at 0 % until they were done. */
     @Test
     void line_ofATableOfUnknownSize_hasNoShare() {
-        view.progressed(new Step.Done(2, 600, 0, 600, "", Duration.ZERO, false));
+        view.progressed(new Step.Done(2, 600, 0, 600, "", Duration.ZERO, false, List.of(), 0));
         assertThat(line()).startsWith("600 deleted  ");
         out.reset();
         view.end("");
@@ -101,10 +101,10 @@ class ChangeViewTest {
         Terminal live = new Terminal(
                 new PrintStream(out, true, StandardCharsets.UTF_8), true, false, () -> Optional.of(WindowSize.USUAL));
         ChangeView drawn = new ChangeView(live, "deleted", () -> now);
-        drawn.progressed(new Step.Done(1, 0, 2_000_000, 0, "", Duration.ZERO, false));
+        drawn.progressed(new Step.Done(1, 0, 2_000_000, 0, "", Duration.ZERO, false, List.of(), 0));
         drawn.counted(1_200_000, 0);
         now += 60_000;
-        drawn.progressed(new Step.Done(2, 600_000, 2_000_000, 600_000, "", Duration.ZERO, false));
+        drawn.progressed(new Step.Done(2, 600_000, 2_000_000, 600_000, "", Duration.ZERO, false, List.of(), 0));
 
         String line = "[############............]   50 %  600,000 deleted  10,000/s  done at ";
         assertThat(out.toString(StandardCharsets.UTF_8)).contains(line);
@@ -144,7 +144,7 @@ class ChangeViewTest {
      */
     @Test
     void counted_whileRowsAreDeleted_hasEachOnce() {
-        view.progressed(new Step.Done(1, 0, 2_000, 0, "", Duration.ZERO, false));
+        view.progressed(new Step.Done(1, 0, 2_000, 0, "", Duration.ZERO, false, List.of(), 0));
         long before = view.changed();
         progressed(500, false);
         view.counted(1_000, before);
@@ -154,7 +154,7 @@ class ChangeViewTest {
     /** The rows of the run before were missing in the total if the count had begun before the first chunk. */
     @Test
     void counted_inAContinuedJob_addsWhatTheRunBeforeHasDone() {
-        view.begins(new Step.Ready("", "", 1_000, 1_000, false, false));
+        view.begins(new Step.Ready("", "", 1_000, 1_000, false, false, List.of(), Step.AfterStop.RESUMES));
         long before = view.changed();
         progressed(1_000, false);
         view.counted(1_000, before);
@@ -164,10 +164,10 @@ class ChangeViewTest {
     /** The end was shown as now for as long as the job read the rows after the last one that matches. */
     @Test
     void line_afterTheLastRowThatMatches_forecastsByTheRowsThatWereRead() {
-        view.progressed(new Step.Done(1, 0, 4_000, 0, "", Duration.ZERO, false));
+        view.progressed(new Step.Done(1, 0, 4_000, 0, "", Duration.ZERO, false, List.of(), 0));
         view.counted(1_000, 0);
         now += 60_000;
-        view.progressed(new Step.Done(2, 1_000, 4_000, 1_000, "", Duration.ZERO, false));
+        view.progressed(new Step.Done(2, 1_000, 4_000, 1_000, "", Duration.ZERO, false, List.of(), 0));
         assertThat(line()).contains("done by");
     }
 
@@ -193,7 +193,8 @@ class ChangeViewTest {
     /** It was the total of all runs, with the time of the last one. */
     @Test
     void end_ofAContinuedJob_hasTheRowsOfThisRun() {
-        view.begins(new Step.Ready("7000", "2026-12-22 02:10:00", 5_000, 4_600, false, false));
+        view.begins(new Step.Ready(
+                "7000", "2026-12-22 02:10:00", 5_000, 4_600, false, false, List.of(), Step.AfterStop.RESUMES));
         assertThat(said())
                 .isEqualTo("continues behind the key 7000, from 2026-12-22 02:10:00: 4,600 rows were deleted before");
         out.reset();
@@ -204,7 +205,7 @@ class ChangeViewTest {
 
     @Test
     void end_whenAnEarlierRunHadDoneAll_saysSo() {
-        view.begins(new Step.Ready("", "", 1_200, 1_200, false, true));
+        view.begins(new Step.Ready("", "", 1_200, 1_200, false, true, List.of(), Step.AfterStop.RESUMES));
         view.end("");
         assertThat(said()).contains("An earlier run finished this job: 1,200 rows deleted.");
     }

@@ -1,13 +1,23 @@
 package dev.freno.client.change;
 
+import dev.freno.client.change.checkpoint.KeyList;
+import dev.freno.client.change.checkpoint.MemoryStore;
+import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.chunk.ChunkWriter;
 import dev.freno.client.change.chunk.Chunker;
-import dev.freno.client.change.chunk.Chunker.Position;
+import dev.freno.client.change.chunk.KeyListChunker;
+import dev.freno.client.change.chunk.KeySearch;
 import dev.freno.client.change.chunk.KeysetChunker;
+import dev.freno.client.change.chunk.Strategy;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.Transactions;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,115 +27,155 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
-/** Does a chunk or two of a job within a transaction that is rolled back afterwards. Confined to a thread. */
+/** Changes a few chunks of a job, and rolls each of them back. Confined to a thread. */
 final class DryRun {
-    /** As many as a job begins with. */
-    private static final int FIRST = 100;
+    /** As many rows as a job begins with. */
+    private static final int FIRST_ROWS = 100;
 
-    /** More of them say more about the time, unless the first ones took long. */
-    private static final int MORE = 900;
+    /** A larger chunk gives a better estimate of the time, unless the first one was slow. */
+    private static final int MORE_ROWS = 900;
 
     private static final long QUICK_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** In a smaller table a scan is as good as an index. */
+    /** In a smaller table, a scan is as good as an index. */
     private static final long SMALL_TABLE = 10_000;
 
     private static final int EXAMPLES = 3;
     private static final int LONGEST_EXAMPLE = 300;
 
-    private final Connection connection;
+    private final Transactions transactions;
     private final Dialect dialect;
-    private final ChangePlan work;
-    private final Chunker route;
+    private final ChangePlan plan;
+    private final TableKey key;
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private List<TableCount> tables;
     private long rows;
     private long changed;
     private long workedNanos;
 
-    DryRun(Connection connection, Dialect dialect, ChangePlan work, Chunker route) {
-        this.connection = connection;
-        this.dialect = dialect;
-        this.work = work;
-        this.route = route;
+    DryRun(Transactions transactions, ChangePlan plan) {
+        this.transactions = transactions;
+        this.dialect = transactions.dialect();
+        this.plan = plan;
+        this.key = plan.key();
+        this.tables = plan.zeroCounts();
     }
 
     /**
      * Tries the first rows, and if none of them would change, some from the middle.
      *
-     * @throws IllegalArgumentException if something that would be changed cannot roll back
+     * @throws IllegalArgumentException if a table that would be changed cannot roll back
      */
     ChangeJob.Trial run() throws SQLException {
-        for (String table : work.tables()) {
+        Connection connection = transactions.connection();
+        for (String table : plan.tables()) {
             String engine = dialect.engineWithoutRollback(connection, table);
             if (engine != null) {
                 throw new IllegalArgumentException(
                         table.replace("`", "") + " cannot be tried: its engine, " + engine + ", does not undo changes");
             }
         }
-        Set<String> warnings = new LinkedHashSet<>();
-        if (work.isDelete()) {
-            dialect.unindexedReferences(connection, work.key().table())
+        if (plan.isDelete()) {
+            dialect.unindexedReferences(connection, key.table())
                     .forEach(columns -> warnings.add(
                             columns + " refers to it without an index: each deleted row reads that whole table"));
         }
-        List<String> examples = examples();
-        Position before = route.begin(connection);
-        if (!before.finished()) {
-            if (route instanceof KeysetChunker && work.key().estimatedRows(connection) > SMALL_TABLE) {
-                explain(before, warnings);
+        List<String> examples = transactions.read(Purpose.SEARCH, this::examples);
+        Strategy strategy = new Strategy(transactions, plan);
+        boolean hasList = strategy.needsKeyList();
+        Chunker chunker = hasList ? listedKeys() : strategy.chunker(FIRST_ROWS + MORE_ROWS + 1);
+        ChunkWriter writer = strategy.writer(hasList, "");
+        Position first = chunker.begin();
+        if (!first.finished()) {
+            boolean isAlongKey = chunker instanceof KeysetChunker;
+            if (isAlongKey && first.about() > SMALL_TABLE) {
+                warnings.addAll(transactions.read(Purpose.CHANGE, open -> explain(open, first)));
             }
-            sample(before);
-            if (changed == 0 && route instanceof KeysetChunker && work.key().isWholeNumber()) {
-                sample(middle(before));
+            tryChunks(chunker, writer, first);
+            if (tables.stream().allMatch(count -> count.rows() == 0)
+                    && isAlongKey
+                    && key.isWholeNumber()
+                    && rows < first.about()) {
+                tryChunks(chunker, writer, transactions.read(Purpose.CHANGE, open -> middle(open, first)));
             }
         }
-        return new ChangeJob.Trial(rows, changed, Duration.ofNanos(workedNanos), List.copyOf(warnings), examples);
+        return new ChangeJob.Trial(
+                rows, changed, Duration.ofNanos(workedNanos), List.copyOf(warnings), examples, tables);
     }
 
-    private Position middle(Position before) throws SQLException {
-        BigInteger end = new BigInteger(before.end());
-        Key first = work.key().next(connection, null, Key.decoded(before.end()), 1);
-        BigInteger begin = first == null ? end : new BigInteger(first.parts().get(0));
-        return new Position(begin.add(end).shiftRight(1).toString(), before.end(), 0, 0, 0, 0, false);
+    /** The search is complete, so that the dry run also shows whether there are too many keys. */
+    private Chunker listedKeys() throws SQLException {
+        KeySearch search = KeySearch.run(transactions, plan, Objects.requireNonNull(plan.matching()));
+        MemoryStore store = new MemoryStore();
+        int parts = search.parts().size();
+        for (int part = 0; part < parts; part++) {
+            store.writePart(transactions.connection(), "", part, search.parts().get(part));
+        }
+        return new KeyListChunker(transactions, store, new KeyList("", parts, parts, 0, null), search.rows());
     }
 
-    private void sample(Position before) throws SQLException {
+    private Position middle(Connection connection, Position first) throws SQLException {
+        BigInteger end = new BigInteger(first.end());
+        Key lowest = key.next(connection, null, Key.decoded(first.end()), 1);
+        BigInteger begin = lowest == null ? end : new BigInteger(lowest.parts().get(0));
+        return first.between(begin.add(end).shiftRight(1).toString(), first.end());
+    }
+
+    private void tryChunks(Chunker chunker, ChunkWriter writer, Position before) throws SQLException {
         long worked = workedNanos;
-        Position next = chunk(before, FIRST);
+        Position next = tryChunk(chunker, writer, before, FIRST_ROWS);
         if (workedNanos - worked < QUICK_NANOS && !next.finished()) {
-            chunk(next, MORE);
+            tryChunk(chunker, writer, next, MORE_ROWS);
         }
     }
 
-    private Position chunk(Position before, int size) throws SQLException {
-        Chunker.Chunk chunk = route.next(connection, before, size);
+    private Position tryChunk(Chunker chunker, ChunkWriter writer, Position before, int size) throws SQLException {
+        Chunker.Chunk chunk = chunker.next(before, size);
+        ChunkRows candidates = chunk.rows();
+        if (candidates != null) {
+            transactions.begin(Purpose.CHANGE, writer.needsOneSnapshot());
+            ChunkWriter.Result result = writer.write(
+                    transactions.connection(), new ChunkWriter.Request(candidates, chunk.mostRows(), size, null));
+            transactions.rollback();
+            changed += result.changed();
+            tables = TableCount.sum(tables, result.tables());
+            workedNanos += result.nanos();
+        }
         rows += chunk.after().seen() - before.seen();
-        changed += chunk.changed();
-        workedNanos += Math.max(0, chunk.nanos());
         return chunk.after();
     }
 
-    private void explain(Position before, Set<String> warnings) throws SQLException {
-        Key end = Key.decoded(before.end());
-        Key last = work.key().next(connection, null, end, FIRST);
-        for (Template statement : work.statements()) {
-            try (PreparedStatement plan = work.key()
-                    .prepare(
-                            connection,
-                            dialect.explain(),
-                            statement,
-                            new ChunkRows.Range(null, last == null ? end : last))) {
-                dialect.warnings(plan.executeQuery())
-                        .forEach(step -> warnings.add("for each chunk, the database plans this: " + step));
+    private List<String> explain(Connection connection, Position first) throws SQLException {
+        Key end = Key.decoded(first.end());
+        Key last = key.next(connection, null, end, FIRST_ROWS);
+        ChunkRows chunk = new ChunkRows.Range(null, last == null ? end : last);
+        ChangePlan.Matching matching = plan.matching();
+        List<Template> statements = plan.statements();
+        if (matching != null && matching.analysis().readsOwnTable()) {
+            // MySQL explains no DELETE with a subquery on its own table.
+            String select = plan.selectKeys("(" + matching.where() + ") AND " + matching.alias() + Template.CHUNK);
+            statements = List.of(statements.get(0).of(select));
+        }
+        List<String> found = new ArrayList<>();
+        for (Template statement : statements) {
+            if (statement.is(0, "SET")) {
+                continue;
+            }
+            try (PreparedStatement query = key.prepare(connection, dialect.explain(), statement, chunk)) {
+                dialect.warnings(query.executeQuery())
+                        .forEach(step -> found.add("for each chunk, the database plans this: " + step));
             }
         }
+        return found;
     }
 
     /** Some of the rows that would be changed, with the names of their columns. */
-    private List<String> examples() throws SQLException {
+    private List<String> examples(Connection connection) throws SQLException {
         List<String> examples = new ArrayList<>();
-        ChangePlan.Matching matching = work.matching();
+        ChangePlan.Matching matching = plan.matching();
         if (matching == null) {
             return examples;
         }

@@ -1,8 +1,22 @@
 /**
- * What a job's statements read and change. The database answers that: no class here concludes it from the text of a
- * statement alone.
+ * The engine of {@code freno change} and {@code ChunkedJob}, which changes many rows in small transactions while others
+ * write to the same tables. It is internal to the client's jar. Begin with {@link dev.freno.client.change.ChangeJob}.
  *
- * <p>Internal to {@code ChunkedJob} and {@code freno change}.
+ * <pre>
+ * statement ─► sql/ ─────► plan/ ──────────► chunk/ ─────────► checkpoint/
+ *              tokens,     what is read and   chunkers, size,   the table
+ *              dialects    changed; refusals  one transaction   freno_jobs
+ * </pre>
+ *
+ * <p>One chunk of a purge is one transaction:
+ *
+ * <pre>{@code
+ * DELETE FROM orders WHERE (created < '2021-01-01') AND (id > 4000 AND id <= 5120);
+ * UPDATE freno_jobs SET done_to = '5120', … WHERE name = 'freno change 4b0bba2460aa' AND chunks = 17;
+ * COMMIT;
+ * }</pre>
+ *
+ * <p>{@code docs/change.md} states the five properties that each job has.
  */
 @NullMarked
 package dev.freno.client.change;

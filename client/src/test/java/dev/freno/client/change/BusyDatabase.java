@@ -5,6 +5,7 @@ import dev.freno.client.change.sql.Sessions;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.LabUser;
+import dev.freno.lab.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class BusyDatabase {
     static final LabUser JOB = new LabUser("busy_job", "secret");
+    static final int CHUNK_ROWS = 100;
 
     /** What the jobs of the current test have reported. */
     final List<String> notices = new ArrayList<>();
@@ -35,6 +37,19 @@ abstract class BusyDatabase {
 
     /** Selects the schema on a new connection. */
     abstract Connection inSchema(Connection connection) throws SQLException;
+
+    boolean isPostgres() {
+        return server() instanceof PostgresServer;
+    }
+
+    boolean isWaitingForLock() {
+        // InnoDB refreshes its list of transactions only if nobody has read it for a moment, so it cannot be polled.
+        return server().queryLong(
+                                isPostgres()
+                                        ? "SELECT COUNT(*) FROM pg_locks WHERE NOT granted"
+                                        : "SELECT COUNT(*) FROM information_schema.processlist WHERE db = 'busy' AND command = 'Query' AND time > 0")
+                > 0;
+    }
 
     @BeforeEach
     void createSchema() throws SQLException {
@@ -83,7 +98,7 @@ abstract class BusyDatabase {
 
     ChangeJob run(Task task, Sessions sessions) {
         ChangeJob.Options options =
-                new ChangeJob.Options("job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50));
+                new ChangeJob.Options("job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), CHUNK_ROWS);
         ChangeJob job = new ChangeJob(task, options, sessions, notices::add);
         jobs.add(job);
         return job;

@@ -2,14 +2,21 @@ package dev.freno.client.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.freno.client.Wait;
 import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableCount.Action;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Jobs on tables that an application writes to between their chunks. */
-abstract class BusyDatabaseContract extends BusyDatabase implements KeylessTableContract {
+abstract class BusyDatabaseContract extends CheckpointContract implements KeylessTableContract {
     @Override
     public BusyDatabase database() {
         return this;
@@ -41,7 +48,7 @@ abstract class BusyDatabaseContract extends BusyDatabase implements KeylessTable
     @Test
     void statements_whenASetWouldBeDropped_areRefused() throws SQLException {
         sql("CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(9))", "INSERT INTO notes VALUES (1, 'old')");
-        String set = this instanceof BusyDatabasePostgresIT ? "SET search_path = other" : "SET @body = 'new'";
+        String set = isPostgres() ? "SET search_path = other" : "SET @body = 'new'";
         Task task = new Task.Statements(null, List.of(set + "; UPDATE notes SET body = NULL WHERE {chunk}"));
 
         assertThatIllegalArgumentException().isThrownBy(() -> finish(run(task))).withMessageContaining(set);
@@ -57,7 +64,7 @@ abstract class BusyDatabaseContract extends BusyDatabase implements KeylessTable
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> finish(run(new Task.Delete("carts", "id > 500", "old_carts"))))
-                .withMessageContaining("INSERT INTO old_orders");
+                .withMessageContaining("freno change --delete-from");
 
         assertThat(count("carts")).isEqualTo(1_000);
         assertThat(finish(run(new Task.Delete("carts", "id <= 500", "old_carts")))
@@ -65,17 +72,226 @@ abstract class BusyDatabaseContract extends BusyDatabase implements KeylessTable
                 .isEqualTo(500);
     }
 
-    /** The last line said that the same command continues. That command changed the first rows a second time. */
+    /** The statement waited for the cart's lock, and then went on with a snapshot that lacked the order. */
     @Test
-    void update_withoutTheRightToCreateACheckpoint_cannotResume() throws SQLException {
+    void delete_whileAChildIsBeingInserted_keepsTheRow() throws Exception {
+        createCartsAndOrders();
+        ChangeJob job = run(new Task.Delete("carts", "id NOT IN (SELECT cart_id FROM orders)", null));
+        CompletableFuture<Step.Done> done = new CompletableFuture<>();
+        try (Connection shop = connect()) {
+            shop.setAutoCommit(false);
+            Sql.execute(shop, "INSERT INTO orders VALUES (1, 950)");
+            new Thread(() -> {
+                        try {
+                            done.complete(finish(job));
+                        } catch (SQLException | RuntimeException failed) {
+                            done.completeExceptionally(failed);
+                        }
+                    })
+                    .start();
+            Wait.until("the job waits for the cart", () -> done.isDone() || isWaitingForLock());
+            shop.commit();
+        }
+
+        assertThat(done.get().changed()).isEqualTo(999);
+        assertThat(count("orders")).isOne();
+    }
+
+    private void createLogins() throws SQLException {
         sql(
-                "CREATE TABLE counters (id INT PRIMARY KEY, n INT)",
-                "INSERT INTO counters SELECT n, 0 FROM numbers",
-                "GRANT SELECT, UPDATE ON counters TO busy_job");
-        ChangeJob job = run(new Task.Update("counters", "n = n + 1", "true"), as(JOB));
+                "CREATE TABLE logins (id INT PRIMARY KEY, who INT, note INT)",
+                "INSERT INTO logins SELECT n, CASE WHEN n <= 900 THEN n % 3 ELSE n END, 0 FROM numbers");
+    }
 
+    private static final String OF_FREQUENT_USERS =
+            "who IN (SELECT who FROM (SELECT who FROM logins GROUP BY who HAVING COUNT(*) > 200) frequent)";
+
+    @Test
+    void delete_whenTheJobMakesItsOwnConditionFalse_deletesWhatThePlainStatementWould() throws SQLException {
+        createLogins();
+        Task task = new Task.Delete("logins", OF_FREQUENT_USERS, null);
+        firstChunk(run(task));
+        sql("UPDATE logins SET note = 1");
+
+        Step.Done done = finish(run(task));
+
+        assertThat(done.changed()).isEqualTo(900);
+        assertThat(done.kept()).isZero();
+        assertThat(count("freno_jobs")).as("the key list is gone").isOne();
+    }
+
+    /** Somebody deleted the copy that was to stay, and the job deleted the last one. */
+    @Test
+    void delete_whenOthersMakeItsConditionFalse_keepsTheRowsAndShowsHowToDeleteThem() throws SQLException {
+        sql(
+                "CREATE TABLE mails (id VARCHAR(20) PRIMARY KEY, n INT, address INT)",
+                "INSERT INTO mails SELECT CONCAT('it''s ', n + 1000), n, n % 500 FROM numbers");
+        ChangeJob job = run(new Task.Delete(
+                "mails",
+                "EXISTS (SELECT 1 FROM mails newer WHERE newer.address = mails.address AND newer.n > mails.n)",
+                null));
         firstChunk(job);
+        long before = count("mails");
+        sql("DELETE FROM mails WHERE n > 500");
 
-        assertThat(job.canResume()).isFalse();
+        Step.Done done = finish(job);
+
+        assertThat(done.kept()).isEqualTo(before - 500).isEqualTo(count("mails"));
+        sql(job.keptRowsStatement());
+        assertThat(count("mails")).isZero();
+    }
+
+    @Test
+    void delete_whenOthersChangeAListedRowSoThatItCannotMatch_keepsItWithoutAnError() throws SQLException {
+        createLogins();
+        ChangeJob job = run(new Task.Delete("logins", "note = 0 AND id < (SELECT AVG(id) FROM logins)", null));
+        firstChunk(job);
+        long before = count("logins");
+        sql("UPDATE logins SET note = 1");
+
+        assertThat(finish(job).kept()).isZero();
+        assertThat(count("logins")).isEqualTo(before);
+    }
+
+    /** SET NULL gave a reply the job's own row version, so the job deleted it although its flag had been cleared. */
+    @Test
+    void delete_ofRowsThatReferToEachOther_keepsThoseThatStoppedMatching() throws SQLException {
+        sql(
+                "CREATE TABLE posts (id INT PRIMARY KEY, parent INT, spam INT,"
+                        + " FOREIGN KEY (parent) REFERENCES posts (id) ON DELETE SET NULL)",
+                "INSERT INTO posts SELECT n, CASE WHEN n > 500 THEN n - 500 END, 1 FROM numbers ORDER BY n");
+        ChangeJob job = run(new Task.Delete("posts", "spam = 1", null));
+        firstChunk(job);
+        sql("UPDATE posts SET spam = 0 WHERE id > 900");
+
+        finish(job);
+
+        assertThat(count("posts")).isEqualTo(100);
+    }
+
+    /** 1,000 of 20,000 rows match, and an index finds them. Some have no value in its second column. */
+    private void createEvents() throws SQLException {
+        sql(
+                "CREATE TABLE events (id INT PRIMARY KEY, day INT, kind INT, times INT)",
+                "INSERT INTO events SELECT a.n * 1000 + b.n, CASE WHEN a.n = 7 THEN b.n % 4 ELSE b.n + 10 END,"
+                        + " CASE WHEN b.n % 3 > 0 THEN b.n % 5 END, 0 FROM numbers a, numbers b WHERE a.n <= 20",
+                "CREATE INDEX by_day ON events (day, kind)",
+                isPostgres() ? "ANALYZE events" : "ANALYZE TABLE events");
+    }
+
+    @Test
+    void delete_alongAnIndex_findsRowsThatMoveBehindItsCursor() throws SQLException {
+        createEvents();
+        ChangeJob job = run(new Task.Delete("events", "day < 4", null));
+        firstChunk(job);
+        sql("UPDATE events SET day = -1 WHERE day = 3 AND id % 10 = 1");
+
+        Step.Done done = finish(job);
+
+        assertThat(done.changed()).isEqualTo(1_000);
+        assertThat(done.seen()).as("it has read no other rows").isEqualTo(1_000);
+        assertThat(count("events")).isEqualTo(19_000);
+    }
+
+    @Test
+    void update_ofTheColumnThatFindsItsRows_changesEachRowOnce() throws SQLException {
+        createEvents();
+        Task task = new Task.Update("events", "day = day + 1, times = times + 1", "day < 8");
+        firstChunk(run(task));
+
+        Step.Done done = finish(run(task));
+
+        assertThat(done.seen()).isEqualTo(1_000);
+        assertThat(count("events WHERE times = 1")).isEqualTo(1_000);
+        assertThat(count("events WHERE times > 1")).isZero();
+    }
+
+    /** Rows that were done got a later place in the order of the key, and were changed again. */
+    @Test
+    void update_whenOthersChangeTheStateInTheKey_changesNoRowTwice() throws SQLException {
+        sql(
+                "CREATE TABLE tasks (state VARCHAR(9), id INT, times INT, PRIMARY KEY (state, id))",
+                "INSERT INTO tasks SELECT CASE WHEN n < 900 THEN 'new' ELSE 'sent' END, n, 0 FROM numbers");
+        ChangeJob job = run(new Task.Update("tasks", "times = times + 1", "true"));
+        firstChunk(job);
+        sql("UPDATE tasks SET state = 'open' WHERE times = 1");
+
+        finish(job);
+
+        assertThat(count("tasks WHERE times = 1")).isEqualTo(1_000);
+    }
+
+    /** The manual's own example reported 0 rows after it had deleted 432 orders. */
+    @Test
+    void statements_onSeveralTables_haveACountForEach() throws SQLException {
+        createCartsAndOrders();
+        sql("INSERT INTO orders VALUES (1, 1)");
+        Task task = new Task.Statements(
+                null,
+                List.of(
+                        "DELETE FROM orders WHERE cart_id IN (SELECT id FROM carts WHERE id < 50 AND {chunk})",
+                        "DELETE FROM carts WHERE id < 50 AND {chunk}"));
+        List<TableCount> counts =
+                List.of(new TableCount("orders", Action.DELETED, 1), new TableCount("carts", Action.DELETED, 49));
+
+        assertThat(run(task).tryOut().tables()).isEqualTo(counts);
+        assertThat(finish(run(task)).tables()).isEqualTo(counts);
+    }
+
+    /** The count began later than the job, included rows behind its end, and made a correct backfill an error. */
+    @Test
+    void startCount_whileRowsAreInserted_countsWhatTheJobWillChange() throws SQLException {
+        createCounters();
+        ChangeJob job = run(INCREMENT);
+        long changed = firstChunk(job).changed();
+        sql("INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
+        MatchCount count = job.startCount();
+
+        assertThat(finish(job).changed()).isEqualTo(changed + count.rows()).isEqualTo(1_000);
+    }
+
+    @Test
+    void move_whenAChildIsAddedWhileItRuns_stopsAndLosesNothing() throws SQLException {
+        createCartsAndOrders();
+        sql("CREATE TABLE old_carts (id INT)");
+        ChangeJob job = run(new Task.Delete("carts", "true", "old_carts"));
+        firstChunk(job);
+        sql("INSERT INTO orders VALUES (1, 900)");
+
+        assertThatIllegalStateException().isThrownBy(() -> finish(job)).withMessageContaining("without a copy");
+
+        assertThat(count("orders")).isOne();
+        assertThat(count("carts") + count("old_carts")).isEqualTo(1_000);
+    }
+
+    /** The two statements selected different rows, so some were in neither table, and some in both. */
+    @Test
+    void move_ofRandomRows_copiesExactlyThoseThatItDeletes() throws SQLException {
+        createCounters();
+        sql("CREATE TABLE old_counters (id INT, n INT)");
+
+        Step.Done done = finish(
+                run(new Task.Delete("counters", (isPostgres() ? "random()" : "rand()") + " < 0.5", "old_counters")));
+
+        assertThat(done.changed()).isBetween(350L, 650L).isEqualTo(1_000 - count("counters"));
+        assertThat(count("(SELECT id FROM counters UNION SELECT id FROM old_counters) all_ids"))
+                .isEqualTo(1_000);
+    }
+
+    /** The generated column arrived as NULL, and 1.2345 as 1.23. */
+    @Test
+    void move_copiesGeneratedValues_andRefusesToRound() throws SQLException {
+        sql(
+                "CREATE TABLE prices (id INT PRIMARY KEY, net DECIMAL(9, 4), twice INT GENERATED ALWAYS AS (id * 2) STORED)",
+                "CREATE TABLE rounded (id INT, net DECIMAL(9, 2))",
+                "CREATE TABLE old_prices (id INT, NET DECIMAL(9, 4), twice INT)",
+                "INSERT INTO prices (id, net) VALUES (4, 1.2345)");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(run(new Task.Delete("prices", "true", "rounded"))))
+                .withMessageContaining("net of rounded would round");
+        finish(run(new Task.Delete("prices", "true", "old_prices")));
+
+        assertThat(count("old_prices WHERE twice = 8 AND net = 1.2345")).isOne();
     }
 }

@@ -1,5 +1,11 @@
 package dev.freno.client.change;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.SharedLab;
@@ -8,6 +14,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** On MariaDB. */
@@ -47,5 +54,59 @@ class BusyDatabaseIT extends BusyDatabaseContract {
     Connection inSchema(Connection connection) throws SQLException {
         connection.setCatalog("busy");
         return connection;
+    }
+
+    /** The catalog hid the foreign key from such an account, and the cascade deleted rows without a copy. */
+    @Test
+    void move_withRightsOnSingleTables_isRefusedUntilTheAccountSeesAllTables() throws SQLException {
+        createCartsAndOrders();
+        sql(
+                "CREATE TABLE old_carts (id INT)",
+                "INSERT INTO orders VALUES (1, 900)",
+                "GRANT ALL ON carts TO busy_job",
+                "GRANT ALL ON old_carts TO busy_job");
+        Task move = new Task.Delete("carts", "true", "old_carts");
+        String grant = "GRANT SELECT ON `busy`.* TO 'busy_job'@'%'";
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(run(move, as(JOB))))
+                .withMessageEndingWith(grant);
+        sql(grant);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(run(move, as(JOB))))
+                .withMessageContaining("would delete rows of orders without a copy");
+    }
+
+    @Test
+    void move_whenAHiddenTriggerDeletesRows_losesNone() throws SQLException {
+        createCounters();
+        sql(
+                "CREATE TABLE old_counters LIKE counters",
+                "CREATE TRIGGER forget AFTER DELETE ON counters FOR EACH ROW DELETE FROM numbers WHERE n = OLD.id",
+                "GRANT SELECT, INSERT, DELETE ON busy.* TO busy_job");
+
+        assertThatRuntimeException()
+                .isThrownBy(() -> finish(run(new Task.Delete("counters", "true", "old_counters"), as(JOB))))
+                .withMessageContaining("deletes further rows");
+
+        assertThat(count("numbers")).isEqualTo(1_000);
+    }
+
+    /** Texts were cut to the width of the archive, and the originals were deleted. */
+    @Test
+    void move_withoutStrictMode_cutsNoText() throws SQLException {
+        sql(
+                "CREATE TABLE notes (id INT PRIMARY KEY, body VARCHAR(20))",
+                "CREATE TABLE old_notes (id INT, body VARCHAR(3))",
+                "INSERT INTO notes VALUES (1, 'a long text')");
+        ChangeJob job = run(new Task.Delete("notes", "true", "old_notes"), () -> {
+            Connection lenient = connect();
+            Sql.execute(lenient, "SET sql_mode = ''");
+            return lenient;
+        });
+
+        assertThatRuntimeException().isThrownBy(() -> finish(job)).withMessageContaining("a copy would differ");
+
+        assertThat(count("notes")).isOne();
     }
 }

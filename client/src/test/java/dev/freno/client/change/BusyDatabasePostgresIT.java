@@ -1,5 +1,12 @@
 package dev.freno.client.change;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.Sql;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
@@ -7,6 +14,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /** On PostgreSQL. */
 class BusyDatabasePostgresIT extends BusyDatabaseContract {
@@ -40,5 +48,94 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
     Connection inSchema(Connection connection) throws SQLException {
         connection.setSchema("busy");
         return connection;
+    }
+
+    /** After one purge by the superuser, the backup and the jobs of the application's role were denied. */
+    @Test
+    void checkpointTable_thatAnotherRoleHasCreated_isUsable() throws SQLException {
+        createCounters();
+        sql("ALTER TABLE counters OWNER TO busy_job");
+        firstChunk(run(INCREMENT));
+
+        finish(run(INCREMENT, as(JOB)));
+
+        assertThat(count("counters WHERE n = 1")).isEqualTo(1_000);
+    }
+
+    /** One tenant's run continued the job of another, whose next run then changed its first rows again. */
+    @Test
+    void update_ofTwoTenants_isTwoJobs() throws SQLException {
+        createCounters();
+        sql(
+                "GRANT ALL ON counters TO busy_job",
+                "GRANT CREATE ON SCHEMA busy TO busy_job",
+                "ALTER TABLE counters ENABLE ROW LEVEL SECURITY",
+                "CREATE POLICY tenants ON counters USING (id % 2 = current_setting('app.tenant')::int)");
+        firstChunk(run(INCREMENT, asTenant(0)));
+
+        finish(run(INCREMENT, asTenant(1)));
+        finish(run(INCREMENT, asTenant(0)));
+
+        assertThat(count("counters WHERE n = 1")).isEqualTo(1_000);
+    }
+
+    private Sessions asTenant(int tenant) {
+        return () -> {
+            Connection connection = as(JOB).open();
+            Sql.execute(connection, "SET app.tenant = " + tenant);
+            return connection;
+        };
+    }
+
+    /** Each run copied the rows again, deleted none, and reported that they were moved. */
+    @Test
+    void deleteAndMove_whenAPolicyKeepsTheRows_reportThat() throws SQLException {
+        createCounters();
+        sql(
+                "CREATE TABLE old_counters (LIKE counters)",
+                "GRANT ALL ON counters, old_counters TO busy_job",
+                "ALTER TABLE counters ENABLE ROW LEVEL SECURITY",
+                "CREATE POLICY reading ON counters FOR SELECT USING (true)");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> finish(run(new Task.Delete("counters", "true", "old_counters"), as(JOB))))
+                .withMessageContaining("100 rows of counters were copied, but 0 deleted");
+        assertThat(finish(run(new Task.Delete("counters", "id <= 7", null), as(JOB)))
+                        .kept())
+                .isEqualTo(7);
+
+        assertThat(count("old_counters")).isZero();
+    }
+
+    /** Only the trigger's own body was searched for the name of the table. */
+    @Test
+    void move_whenAFunctionOfATriggerDeletesRows_isRefused() throws SQLException {
+        createCounters();
+        sql(
+                "CREATE TABLE old_counters (LIKE counters)",
+                "CREATE FUNCTION drop_next(n INT) RETURNS void LANGUAGE sql AS 'DELETE FROM counters WHERE id = $1 + 500'",
+                "CREATE FUNCTION gone() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM drop_next(OLD.id); RETURN NULL; END'",
+                "CREATE TRIGGER gone AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION gone()");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(run(new Task.Delete("counters", "true", "old_counters"))))
+                .withMessageContaining("the trigger gone");
+    }
+
+    /** Any subquery meant a key list and REPEATABLE READ, which lost against each writer of the counter. */
+    @Test
+    void delete_withASubqueryAndACountingTrigger_needsNoKeyListAndNoSnapshot() throws SQLException {
+        createCounters();
+        sql(
+                "CREATE TABLE totals (level TEXT)",
+                "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN"
+                        + " INSERT INTO totals VALUES (current_setting('transaction_isolation')); RETURN NULL; END $$",
+                "CREATE TRIGGER note AFTER DELETE ON counters FOR EACH ROW EXECUTE FUNCTION note()");
+        ChangeJob job = run(new Task.Delete("counters", "id IN (SELECT n FROM numbers)", null));
+
+        firstChunk(job);
+
+        assertThat(count("freno_jobs")).isOne();
+        assertThat(count("totals WHERE level = 'read committed'")).isEqualTo(CHUNK_ROWS);
     }
 }

@@ -6,10 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.client.Wait;
-import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.Step;
-import dev.freno.client.change.plan.Task;
-import dev.freno.client.change.sql.Sessions;
 import dev.freno.lab.FaultProxy;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.SharedLab;
@@ -278,39 +274,6 @@ class ChunkedJobIT extends ChunkedJobContract {
         } catch (SQLException e) {
             throw new AssertionError(e);
         }
-    }
-
-    /**
-     * What was counted just after a commit lacked the rows of that chunk, which were not known to be changed yet. So
-     * the job was stopped, although it was right.
-     */
-    @Test
-    void next_whenTheRowsWereCountedDuringACommit_goesOn() throws Exception {
-        fill(5_000);
-        ChangeJob[] walk = {null};
-        Sessions counting = () -> {
-            Connection connection = connect();
-            return intercepted((proxy, method, arguments) -> {
-                Object result = method.invoke(connection, arguments);
-                if (method.getName().equals("commit")) {
-                    walk[0].expect(walk[0].count());
-                }
-                return result;
-            });
-        };
-        try (ChangeJob job = new ChangeJob(
-                new Task.Delete("t", "times = 0", null),
-                new ChangeJob.Options("counted", null, Duration.ofMillis(1)),
-                counting,
-                notice -> {})) {
-            walk[0] = job;
-            Step step = job.next();
-            while (!(step instanceof Step.Done done && done.isLast())) {
-                step = job.next();
-                assertThat(step).isNotInstanceOf(Step.Failed.class);
-            }
-        }
-        assertThat(queryLong("SELECT COUNT(*) FROM chunked.t")).isZero();
     }
 
     /** A condition that the database does not answer from the index costs each chunk all rows before it. */

@@ -108,7 +108,7 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
         execute("CREATE TABLE chunked.old (level TEXT)");
 
         job().run("INSERT INTO old SELECT current_setting('transaction_isolation') FROM t WHERE {chunk};"
-                + " DELETE FROM t WHERE {chunk}");
+                + " DELETE FROM t WHERE times = 0 AND {chunk}");
 
         assertThat(queryLong("SELECT COUNT(*) FROM chunked.old WHERE level = 'repeatable read'"))
                 .isEqualTo(10);

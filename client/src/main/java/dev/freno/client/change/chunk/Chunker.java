@@ -1,56 +1,48 @@
 package dev.freno.client.change.chunk;
 
-import java.sql.Connection;
+import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.sql.ChunkRows;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** How a job gets from row to row. What a place is, only the route knows. For one thread. */
+/**
+ * Finds the rows of the next chunk. A chunker only reads, in transactions of its own, and its result is only a set of
+ * candidates: the {@link ChunkWriter} tests the condition.
+ *
+ * <p>Confined to a thread.
+ */
 public interface Chunker {
     /**
-     * How far a job is.
+     * The candidates of one chunk.
      *
-     * <p>Immutable.
-     *
-     * @param at the last place that is done, null at the beginning
-     * @param end the last place to do: what comes later is no part of the job
-     * @param about how many rows there are, as far as that is known
-     * @param chunks how many chunks are done
-     * @param seen how many rows were in them
-     * @param changed how many rows the first statement has changed
-     * @param finished whether all is done
+     * @param rows null if there are none, so that only the position moves
+     * @param mostRows how many rows there can be, unless others add some
+     * @param after the position when the chunk is done, without its counts
      */
-    record Position(
-            @Nullable String at, String end, long about, long chunks, long seen, long changed, boolean finished) {
+    record Chunk(@Nullable ChunkRows rows, long mostRows, Position after) {}
 
-        public static Position before(String end, long about) {
-            return new Position(null, end, about, 0, 0, 0, false);
-        }
+    /** Where a new job starts. */
+    Position begin() throws SQLException;
 
-        /** If there is nothing to do. */
-        public static Position nothing() {
-            return new Position(null, "", 0, 0, 0, 0, true);
-        }
+    /** Where this run continues a job that an earlier run has left unfinished. */
+    Position resume(Position earlier) throws SQLException;
 
-        /** After one more chunk, which was the last one if it reached the end. */
-        public Position after(String last, long rows, long rowsChanged) {
-            return new Position(last, end, about, chunks + 1, seen + rows, changed + rowsChanged, last.equals(end));
-        }
+    /** The chunk that follows a position, with about so many rows. The same position can come again after a failure. */
+    Chunk next(Position before, int rows) throws SQLException;
+
+    /** Called if the position has moved in a way that this run has not seen, as by the chunks of another run. */
+    default void forgetPosition() {}
+
+    /** How many rows match, if {@link #begin} or {@link #resume} has found all of them; otherwise null. */
+    default @Nullable Long matchingRows() {
+        return null;
     }
 
-    /** Where a new job begins. */
-    Position begin(Connection connection) throws SQLException;
+    /** The rows that a job at this position has still to look at; null for the whole table. */
+    default @Nullable ChunkRows rowsAhead(Position position) {
+        return null;
+    }
 
-    /** Does the next chunk within the open transaction, with about so many rows. */
-    Chunk next(Connection connection, Position before, int rows) throws SQLException;
-
-    /** A place as people read it. */
+    /** A place as people read it; empty if it would mean nothing to them. */
     String toText(String place);
-
-    /**
-     * What came of a chunk.
-     *
-     * @param changed how many rows the first statement has changed
-     * @param nanos how long the server took for that
-     */
-    record Chunk(Position after, int changed, long nanos) {}
 }

@@ -1,11 +1,12 @@
 package dev.freno.client.change.chunk;
 
-import dev.freno.client.change.chunk.Chunker.Position;
-import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.Sessions.Purpose;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.Transactions;
 import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,84 +14,90 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Along the primary key, from the first row to the one that was the last at the beginning. A place is a key. Reads all
- * rows, so it is the way if many of them match, or if no index finds those that do.
+ * Splits the table into ranges of its key, from the first row to the row that was the last when the run began. A place
+ * is a key. It reads all rows, so it suits conditions that many rows match, or that no index answers.
  *
- * <p>To find the row at which a chunk ends takes up to a fifth of a job's time. So most ends are guessed if the key is
- * a whole number with few gaps: from how many of the numbers were there when an end was last looked up.
+ * <p>Looking up the row at which a chunk ends takes up to a fifth of a job's time. So if the key is a whole number with
+ * few gaps, most ends are calculated from the density of the keys in the last range that was looked up.
  */
 public final class KeysetChunker implements Chunker {
-    /** A short job knows exactly how many rows it has seen. */
+    /** So many ends are looked up first, so that a short job knows exactly how many rows it has seen. */
     private static final int LOOKED_UP_FIRST = 16;
 
     private static final int GUESSED_BETWEEN = 15;
 
-    /** With fewer rows for each number, a guess could be a much larger chunk. */
+    /** With fewer rows for each number, a calculated range could hold many more rows than intended. */
     private static final double FEW_GAPS = 0.5;
 
-    private final ChangePlan work;
+    private final Transactions transactions;
+    private final TableKey key;
+    private final boolean canStartOver;
 
-    /** How many rows there were in the largest chunk that had more than expected. */
-    private long counted;
-
-    /** How long the way to the server and back takes, which is the same for a row and for a thousand. */
-    private final long awayNanos;
+    /** Where a delete was resumed. Rows before it can match by now, so they come after the last row. */
+    private @Nullable String resumedAt;
 
     private int ends;
     private int guesses;
     private double rowsPerNumber;
 
-    public KeysetChunker(ChangePlan work, long awayNanos) {
-        if (!work.key().isOrdered()) {
-            throw new IllegalArgumentException("rows of " + work.key().table()
-                    + " are not in the order in which their keys compare, so a job cannot go along them with "
-                    + Template.CHUNK + ". --delete-from and --update can do it");
-        }
-        this.work = work;
-        this.awayNanos = awayNanos;
-    }
-
-    @Override
-    public Position begin(Connection connection) throws SQLException {
-        Key last = work.key().last(connection);
-        return last == null
-                ? Position.nothing()
-                : Position.before(last.encoded(), work.key().estimatedRows(connection));
-    }
-
-    @Override
-    public Chunk next(Connection connection, Position before, int rows) throws SQLException {
-        String place = before.at();
-        Key after = place == null ? null : Key.decoded(place);
-        End end = end(connection, after, Key.decoded(before.end()), rows);
-        long began = System.nanoTime();
-        int changed;
-        try {
-            changed = work.execute(
-                    connection,
-                    work.statements(),
-                    new ChunkRows.Range(after, end.last()),
-                    Math.max(end.most(), counted));
-        } catch (ChangePlan.MoreRowsException more) {
-            counted = more.rows;
-            throw more;
-        }
-        long nanos = System.nanoTime() - began - work.statements().size() * awayNanos;
-        return new Chunk(before.after(end.last().encoded(), end.rows(), changed), changed, nanos);
-    }
-
     /**
      * Where a chunk ends.
      *
-     * @param last the last row of the chunk, whether it is there or not
-     * @param rows how many there are, at least about
-     * @param most how many there can be
+     * @param last the last key of the chunk, whether a row has it or not
+     * @param rows about how many rows the chunk has
+     * @param most how many it can have
      */
     private record End(Key last, long rows, long most) {}
 
-    /** @param last the last row of the job */
-    private End end(Connection connection, @Nullable Key after, Key last, int rows) throws SQLException {
-        TableKey key = work.key();
+    public KeysetChunker(Transactions transactions, TableKey key, boolean canStartOver) {
+        if (!key.isOrdered()) {
+            throw new IllegalArgumentException("rows of " + key.table()
+                    + " are not in the order in which their keys compare, so a job cannot go along them with "
+                    + Template.CHUNK + ". --delete-from and --update can do it");
+        }
+        this.transactions = transactions;
+        this.key = key;
+        this.canStartOver = canStartOver;
+    }
+
+    @Override
+    public Position begin() throws SQLException {
+        return transactions.read(Purpose.CHANGE, connection -> {
+            Key last = key.last(connection);
+            return last == null ? Position.nothing() : Position.before(last.encoded(), key.estimatedRows(connection));
+        });
+    }
+
+    /** Rows that were added since the job was stopped become a part of it. */
+    @Override
+    public Position resume(Position earlier) throws SQLException {
+        Position fresh = begin();
+        if (fresh.finished()) {
+            return earlier.finish();
+        }
+        boolean startsOver = canStartOver && fresh.end().equals(earlier.at());
+        resumedAt = canStartOver && !startsOver ? earlier.at() : null;
+        return earlier.between(startsOver ? null : earlier.at(), fresh.end());
+    }
+
+    @Override
+    public Chunk next(Position before, int rows) throws SQLException {
+        ChunkRows.Range ahead = range(before);
+        End end = end(ahead.after(), ahead.upTo(), rows);
+        Position after = before.after(end.last().encoded(), end.rows());
+        if (end.last().equals(ahead.upTo())) {
+            String resumed = resumedAt;
+            after = resumed == null || resumed.equals(before.end()) ? after.finish() : after.between(null, resumed);
+        }
+        return new Chunk(new ChunkRows.Range(ahead.after(), end.last()), end.most(), after);
+    }
+
+    static ChunkRows.Range range(Position position) {
+        String at = position.at();
+        return new ChunkRows.Range(at == null ? null : Key.decoded(at), Key.decoded(position.end()));
+    }
+
+    private End end(@Nullable Key after, Key last, int rows) throws SQLException {
         ends++;
         if (after != null && guesses > 0) {
             guesses--;
@@ -100,6 +107,10 @@ public final class KeysetChunker implements Chunker {
                 return new End(new Key(List.of(guess.toString())), rows, width.longValueExact());
             }
         }
+        return transactions.read(Purpose.CHANGE, connection -> lookUpEnd(connection, after, last, rows));
+    }
+
+    private End lookUpEnd(Connection connection, @Nullable Key after, Key last, int rows) throws SQLException {
         Key next = key.next(connection, after, last, rows);
         if (next == null) {
             long rest = key.count(connection, new ChunkRows.Range(after, last));
@@ -114,6 +125,11 @@ public final class KeysetChunker implements Chunker {
 
     private static BigInteger number(Key key) {
         return new BigInteger(key.parts().get(0));
+    }
+
+    @Override
+    public @Nullable ChunkRows rowsAhead(Position position) {
+        return resumedAt == null ? range(position) : null;
     }
 
     @Override

@@ -1,31 +1,30 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.plan.SideEffects.Effect;
+import dev.freno.client.change.sql.Catalog;
+import dev.freno.client.change.sql.Catalog.Event;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.TableCount;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.Template;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLTransientException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Task} as a database understands it.
+ * A {@link Task} as the database understands it: the statements for each chunk, and what they read and change.
  *
  * <p>Immutable.
  *
  * @param key that of the table whose rows are split into chunks
- * @param statements what to do with a chunk
- * @param tables those that rows are written to, or deleted from, one for each statement
- * @param matching which rows are changed; null if only the statements say that
+ * @param statements what is executed for each chunk, with the user's condition
+ * @param tables for each statement, the table that it writes to
+ * @param matching the rows that are changed; null if the statements have no single condition, as with a join
  */
 public record ChangePlan(
         TableKey key,
@@ -33,75 +32,39 @@ public record ChangePlan(
         List<String> tables,
         @Nullable Matching matching) {
 
-    /** What is something else a moment later. */
-    private static final Set<String> CLOCK = Set.of(
-            "NOW",
-            "CURRENT_TIMESTAMP",
-            "CURRENT_TIME",
-            "CURRENT_DATE",
-            "LOCALTIMESTAMP",
-            "LOCALTIME",
-            "CURDATE",
-            "CURTIME",
-            "UTC_TIMESTAMP",
-            "UTC_DATE",
-            "UNIX_TIMESTAMP",
-            "SYSDATE",
-            "TRANSACTION_TIMESTAMP",
-            "STATEMENT_TIMESTAMP",
-            "CLOCK_TIMESTAMP",
-            "AGE");
-
-    /** Whether a statement can change each row of the chunk once, and no others. */
-    private boolean isOwn(int statement) {
-        return !statements.get(statement).is(0, "INSERT")
-                && tables.get(statement).equals(key.table());
-    }
-
-    /** Why each row has to be judged before the first one is changed; empty if it need not. */
-    public String reason() {
-        return matching == null ? "" : matching.reason();
-    }
-
-    /** Whether the rows of a known condition are gone afterwards, so that nothing can be done to one twice. */
-    public boolean isRepeatable() {
-        return matching != null && matching.isGone();
-    }
-
-    /** Whether rows begin to match because time passes, so that more can be changed than were counted. */
-    public boolean ages() {
-        return matching != null && matching.ages();
-    }
-
-    /** Whether rows are gone afterwards. */
-    public boolean isDelete() {
-        return statements.get(statements.size() - 1).is(0, "DELETE");
-    }
-
     /**
-     * The rows that are changed.
+     * A {@code DELETE}, {@code UPDATE} or move of the rows that match one condition.
      *
      * @param from the table as the condition names it, such as {@code orders o}
      * @param alias in front of its columns, such as {@code o.}; empty if there is none
      * @param where the condition
-     * @param chosen what to do with rows of which it is known that they are meant, as {@link #statements}
-     * @param isGone whether they are not there afterwards, so that nothing can be done to a row twice
-     * @param reason why each row has to be judged before the first one is changed; empty if it need not
-     * @param ages whether rows begin to match because time passes
+     * @param chosen the {@link #statements} without the condition, for rows that are locked and have been tested
+     * @param assigned the columns that an {@code UPDATE} assigns, in lower case; empty for a {@code DELETE}
+     * @param isIdempotent whether a row is the same afterwards if the statements run twice
+     * @param hasChildren whether a {@code DELETE} is on a table that foreign keys refer to
+     * @param move null unless the rows are copied before they are deleted
      */
     public record Matching(
             String from,
             String alias,
             String where,
             List<Template> chosen,
-            boolean isGone,
-            String reason,
-            boolean ages) {}
+            Set<String> assigned,
+            ConditionAnalysis analysis,
+            boolean isIdempotent,
+            boolean hasChildren,
+            @Nullable Move move) {
+
+        /** Whether the rows are deleted. */
+        public boolean isGone() {
+            return assigned.isEmpty();
+        }
+    }
 
     /**
-     * Asks the database what a task means.
+     * Asks the database what a task means. Changes no row.
      *
-     * @throws IllegalArgumentException if it cannot be done in chunks, with what can
+     * @throws IllegalArgumentException if the task cannot be done in chunks
      */
     public static ChangePlan of(Connection connection, Dialect dialect, Task task) throws SQLException {
         if (task instanceof Task.Statements own) {
@@ -121,15 +84,14 @@ public record ChangePlan(
         if (archive == null) {
             return of(connection, dialect, key, List.of(), List.of(table), rows);
         }
-        String copy = copy(connection, dialect, table, archive);
-        checkCopies(connection, dialect, table);
-        return of(connection, dialect, key, List.of(copy), List.of(archive, table), rows);
+        String copy = ArchiveColumns.copyStatement(connection, dialect, table, archive);
+        return of(connection, dialect, key, List.of(copy), List.of(dialect.quoted(connection, archive), table), rows);
     }
 
     /**
      * Plans a change of the rows that match one condition.
      *
-     * @param copies what is done with the rows before they are changed, without the condition
+     * @param copies the {@code INSERT … SELECT} of a move, without the condition; otherwise empty
      */
     public static ChangePlan of(
             Connection connection,
@@ -140,143 +102,150 @@ public record ChangePlan(
             RowChange rows)
             throws SQLException {
         String where = Template.condition(connection, rows.where());
-        List<Template> judging = new ArrayList<>();
-        List<Template> chosen = new ArrayList<>();
-        for (String change :
-                Stream.concat(copies.stream(), Stream.of(rows.change())).toList()) {
-            judging.add(
-                    Template.of(connection, change + " WHERE (" + where + ") AND " + rows.alias() + Template.CHUNK));
-            chosen.add(Template.of(connection, change + " WHERE " + rows.alias() + Template.CHUNK));
-        }
-        Dependencies dependence = new Dependencies(connection, dialect);
+        Template condition = Template.of(connection, where);
+        List<String> changes = new ArrayList<>(copies);
+        changes.add(rows.change());
+        String chunk = rows.alias() + Template.CHUNK;
+        List<Template> statements = changes.stream()
+                .map(change -> condition.of(change + " WHERE (" + where + ") AND " + chunk))
+                .toList();
+        List<Template> chosen = changes.stream()
+                .map(change -> condition.of(change + " WHERE " + chunk))
+                .toList();
+
+        Dependencies dependencies = new Dependencies(connection, dialect);
+        Catalog catalog = dependencies.catalog();
+        String table = key.table();
         String set = rows.set();
-        if (!copies.isEmpty()) {
-            new MoveCheck(connection, dialect).check(key.table(), rows.from(), where);
-        }
-        if (set == null) {
-            dependence.checkClearing(key.table());
+        Set<String> assigned = set == null ? Set.of() : assignedColumns(chosen.get(0));
+        List<Effect> effects = set == null
+                ? SideEffects.of(catalog, table, Event.DELETE, null)
+                : SideEffects.of(catalog, table, Event.UPDATE, assigned);
+        Move move = null;
+        if (set != null) {
+            new StatementCheck(connection, dialect, key).checkKey(statements.get(0));
+            dependencies.checkReads(
+                    table,
+                    condition.of(set).tables().stream()
+                            .filter(use -> use.query() >= 0)
+                            .map(Template.Use::table)
+                            .toList());
         } else {
-            new StatementCheck(connection, dialect, key).checkKey(judging.get(0));
-            List<String> read = Template.of(connection, set).tables().stream()
-                    .map(Template.Use::table)
-                    .toList();
-            dependence.checkReads(key.table(), read);
+            if (!copies.isEmpty()) {
+                move = new MoveCheck(connection, dialect, dependencies).check(table, rows.from(), condition);
+                String archive = tables.get(0);
+                effects.add(new Effect(catalog.family(archive), Event.INSERT, null, "the job", null));
+                effects.addAll(SideEffects.of(catalog, archive, Event.INSERT, null));
+            }
+            dependencies.checkClearing(table, effects);
         }
-        Template judged = Template.of(connection, where);
-        String reason = dependence.reason(key.table(), judged, set == null);
-        boolean ages = judged.has(CLOCK);
+        ConditionAnalysis analysis = dependencies.analyse(key, rows.alias(), condition, effects);
+        boolean isIdempotent = analysis.isStable()
+                && (set == null
+                        || (!readsWhatItAssigns(condition.of("UPDATE t SET " + set), assigned)
+                                && catalog.triggers(table, Event.UPDATE).isEmpty()));
+        boolean hasChildren = set == null && !catalog.foreignKeysTo(table).isEmpty();
         return new ChangePlan(
                 key,
-                judging,
+                statements,
                 tables,
-                new Matching(rows.from(), rows.alias(), where, chosen, set == null, reason, ages));
+                new Matching(
+                        rows.from(), rows.alias(), where, chosen, assigned, analysis, isIdempotent, hasChildren, move));
     }
 
-    /** The plain statements copy all rows before the first one is deleted. */
+    private static Set<String> assignedColumns(Template update) {
+        Set<String> columns = new TreeSet<>();
+        for (int at : update.assigned()) {
+            List<String> name = update.name(at);
+            // PostgreSQL assigns a field of a column as column.field, and MySQL names a column as table.column.
+            columns.add(SqlWords.name(name.get(update.syntax.isPostgres ? 0 : name.size() - 1)));
+        }
+        return columns;
+    }
+
+    /** As in {@code SET n = n + 1}, whose second run has another result. */
+    private static boolean readsWhatItAssigns(Template update, Set<String> assigned) {
+        long mentions = IntStream.range(0, update.tokens.size())
+                .mapToObj(update::name)
+                .filter(name -> !name.isEmpty() && assigned.contains(SqlWords.name(name.get(0))))
+                .count();
+        return mentions > update.assigned().size() || SqlWords.usesChance(update.toString());
+    }
+
+    /** Refuses statements that copy and delete rows if deleting a row changes other rows of its table. */
     public static void checkCopies(Connection connection, Dialect dialect, String table) throws SQLException {
-        List<String> causes = dialect.followUps(connection, table);
-        if (!causes.isEmpty()) {
-            throw new IllegalArgumentException(causes.get(0) + " can change or delete other rows of " + table
-                    + " when some are deleted, and these would not be copied as they are now. First copy all rows"
-                    + " in a job of its own, INSERT … SELECT … WHERE … AND {chunk}, and then delete them");
-        }
+        new MoveCheck(connection, dialect, new Dependencies(connection, dialect)).checkOwnTable(table);
     }
 
-    /** Copies rows by the names of their columns. */
-    private static String copy(Connection connection, Dialect dialect, String table, String archive)
-            throws SQLException {
-        List<String> columns = dialect.columns(connection, table);
-        List<String> present = dialect.columns(connection, archive);
-        if (present.isEmpty()) {
-            throw new IllegalArgumentException("there is no table " + archive + ". Create it like " + table + " first");
-        }
-        List<String> missing =
-                columns.stream().filter(column -> !present.contains(column)).toList();
-        if (!missing.isEmpty()) {
-            throw new IllegalArgumentException(
-                    archive + " has no column " + String.join(", ", missing).replace("`", "") + ", which " + table
-                            + " has. Add it first: nothing was changed");
-        }
-        String names = columns.stream().collect(Collectors.joining(", "));
-        return "INSERT INTO " + dialect.quoted(connection, archive) + " (" + names + ")" + dialect.overriding()
-                + " SELECT " + names + " FROM " + table;
+    /** Why the keys of all matching rows must be listed before the first row is changed; empty if they need not. */
+    public String reason() {
+        return matching == null ? "" : matching.analysis().keyListReason();
     }
 
-    /** Reads the key of each row that matches, and what else is asked for. */
-    public String select(List<String> more, String condition) {
-        Matching rows = matching;
-        if (rows == null) {
+    /** Whether running the job twice has the same result as running it once. */
+    public boolean isIdempotent() {
+        return matching != null && matching.isIdempotent();
+    }
+
+    /** Whether starting again at the first row repeats no work, because the rows that are done are gone. */
+    public boolean canStartOver() {
+        return isIdempotent() && isDelete();
+    }
+
+    /** Whether the job deletes what it handles, so that no row can be handled twice. */
+    public boolean isDelete() {
+        Template last = statements.get(statements.size() - 1);
+        return last.is(0, "DELETE")
+                || (last.is(0, "WITH")
+                        && last.has(Set.of("DELETE"))
+                        && last.assigned().isEmpty());
+    }
+
+    /** Whether a statement can change only rows of the chunk, each of them once. */
+    public boolean changesOnlyTheChunk(int statement) {
+        return !statements.get(statement).is(0, "INSERT")
+                && tables.get(statement).equals(key.table());
+    }
+
+    /** The count for a statement that has changed so many rows. */
+    public TableCount count(int statement, long rows) {
+        Template sql = statements.get(statement);
+        int verb = sql.find(0, "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
+        TableCount.Action action = TableCount.Action.UPDATED;
+        if (sql.is(verb, "INSERT") || sql.is(verb, "REPLACE")) {
+            action = TableCount.Action.INSERTED;
+        } else if (sql.is(verb, "DELETE") || (verb == sql.tokens.size() && sql.has(Set.of("DELETE")))) {
+            action = TableCount.Action.DELETED;
+        }
+        return new TableCount(tables.get(statement).replace("`", ""), action, rows);
+    }
+
+    /** The counts of a job that has changed nothing yet. */
+    public List<TableCount> zeroCounts() {
+        return TableCount.sum(
+                List.of(),
+                IntStream.range(0, statements.size())
+                        .filter(i -> !statements.get(i).is(0, "SET"))
+                        .mapToObj(i -> count(i, 0))
+                        .toList());
+    }
+
+    /** Those of the table's columns whose values show whether the job has handled a row. */
+    public List<String> tellingColumns(List<String> columns) {
+        Set<String> names = matching == null
+                ? SqlWords.words(String.join(
+                        " ", statements.stream().map(Template::toString).toList()))
+                : matching.assigned();
+        return columns.stream()
+                .filter(column -> names.contains(SqlWords.name(column)))
+                .toList();
+    }
+
+    /** A query for the key of each row for which a condition is true. */
+    public String selectKeys(String condition) {
+        if (matching == null) {
             throw new IllegalStateException("only the statements say which rows they change");
         }
-        TableKey named = key.of(rows.alias());
-        return "SELECT " + named.read() + more.stream().map(part -> ", " + part).collect(Collectors.joining())
-                + " FROM " + rows.from() + " WHERE " + condition;
-    }
-
-    /** A chunk has more rows than were expected. It was rolled back, and has to be done again. */
-    public static final class MoreRowsException extends SQLTransientException {
-        private static final long serialVersionUID = 1;
-
-        public final long rows;
-
-        MoreRowsException(long rows) {
-            super("there are more rows in the chunk than before", SqlFailure.CHANGED);
-            this.rows = rows;
-        }
-    }
-
-    /**
-     * Does the work for a chunk, and returns how many rows the first statement has changed.
-     *
-     * @param its {@link #statements}, or those for rows that are chosen
-     * @param most how many rows there can be
-     * @throws IllegalStateException if more rows were changed than there are, or more of them deleted than copied
-     */
-    public int execute(Connection connection, List<Template> its, ChunkRows rows, long most) throws SQLException {
-        int first = 0;
-        for (int i = 0; i < its.size(); i++) {
-            Template statement = its.get(i);
-            int changed = execute(connection, statement, rows);
-            first = i == 0 || its.get(i - 1).is(0, "SET") ? changed : first;
-            if (changed > most && isOwn(i)) {
-                refuse(connection, statement, rows, changed);
-            }
-            if (first < changed && RowChange.isMove(its.get(0), statement)) {
-                throw new IllegalStateException("rolled back: of " + changed + " rows that would be deleted, only "
-                        + first + " were copied. The others are in the new table already, or it does not accept them");
-            }
-        }
-        return first;
-    }
-
-    private int execute(Connection connection, Template statement, ChunkRows rows) throws SQLException {
-        try (PreparedStatement prepared = key.prepare(connection, "", statement, rows)) {
-            if (!prepared.execute()) {
-                return prepared.getUpdateCount();
-            }
-            int returned = 0;
-            try (ResultSet row = prepared.getResultSet()) {
-                while (row.next()) {
-                    returned++;
-                }
-            }
-            return returned;
-        }
-    }
-
-    /**
-     * Rolls back what has changed more rows than were in its chunk.
-     *
-     * @throws IllegalStateException if they are not there now
-     * @throws MoreRowsException if they are: others have just added them, or several rows have the same key
-     */
-    private void refuse(Connection connection, Template statement, ChunkRows rows, int changed) throws SQLException {
-        connection.rollback();
-        long there = key.count(connection, rows);
-        if (changed > there) {
-            throw new IllegalStateException(
-                    "rolled back, since this changed " + changed + " rows in a chunk of " + there + ": " + statement);
-        }
-        throw new MoreRowsException(there);
+        return "SELECT " + key.of(matching.alias()).read() + " FROM " + matching.from() + " WHERE " + condition;
     }
 }

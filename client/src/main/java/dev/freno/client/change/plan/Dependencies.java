@@ -1,143 +1,252 @@
 package dev.freno.client.change.plan;
 
+import dev.freno.client.change.plan.ConditionAnalysis.WatchedTable;
+import dev.freno.client.change.plan.SideEffects.Effect;
+import dev.freno.client.change.plan.TableReads.Read;
+import dev.freno.client.change.sql.Catalog;
+import dev.freno.client.change.sql.Catalog.Event;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.Template;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Whether what a job reads can change while it runs. */
+/**
+ * Compares what a job reads with what it changes. If the two overlap, each chunk would see the results of the chunks
+ * before it, whereas the plain statement sees the tables as they were at its start.
+ *
+ * <p>Confined to a thread.
+ */
 public final class Dependencies {
-    /** Of functions of PostgreSQL, those that can read a table. */
-    private static final String READING =
-            "provolatile <> 'i' AND (pronamespace <> 'pg_catalog'::regnamespace OR proname ~ '_to_xml|^ts_stat')";
-
     private static final String MYSQL_FUNCTION = "SELECT routine_name FROM information_schema.routines"
             + " WHERE routine_type = 'FUNCTION' AND FIND_IN_SET(LOWER(routine_name), ?)";
 
-    /** The triggers of an {@code UPDATE} that have certain words. */
-    private static final String TRIGGER = "SELECT tgname FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid"
-            + " WHERE tgrelid = to_regclass(?) AND NOT tgisinternal AND tgtype & 16 <> 0 AND prosrc ~* ?";
-
-    private static final String MYSQL_TRIGGER = "SELECT trigger_name FROM information_schema.triggers"
-            + " WHERE CONCAT('`', event_object_schema, '`.`', event_object_table, '`') = ?"
-            + " AND event_manipulation = 'UPDATE' AND LOWER(action_statement) REGEXP ?";
-
-    /** Whether a table is a view, or has rows of another one. */
-    private static final String SHARED = """
-            SELECT 1 FROM pg_class, to_regclass(?) AS own WHERE oid = to_regclass(?)
-              AND (relkind = 'v' OR coalesce(pg_partition_root(oid), oid) = coalesce(pg_partition_root(own), own))""";
-
-    private static final String MYSQL_SHARED = "SELECT 1 FROM information_schema.tables"
-            + " WHERE (table_type = 'VIEW' OR ? = CONCAT('`', table_schema, '`.`', table_name, '`'))"
-            + " AND CONCAT('`', table_schema, '`.`', table_name, '`') = ?";
-
-    /** MySQL and MariaDB run no triggers for a foreign key. */
-    private static final String CLEARING = """
-            SELECT tgname FROM pg_trigger JOIN pg_constraint ON conrelid = tgrelid AND confrelid = tgrelid
-            WHERE tgrelid = to_regclass(?) AND NOT tgisinternal AND tgtype & 16 <> 0
-              AND contype = 'f' AND confdeltype IN ('n', 'd')""";
-
     private final Connection connection;
     private final Dialect dialect;
+    private final Catalog catalog;
     private final boolean isPostgres;
 
     public Dependencies(Connection connection, Dialect dialect) {
         this.connection = connection;
         this.dialect = dialect;
+        this.catalog = Catalog.of(connection, dialect);
         this.isPostgres = dialect instanceof PostgreSqlDialect;
     }
 
-    /**
-     * Why the rows for which a condition is true have to be noted before the first one is changed, in words for
-     * people; empty if each can be judged alone.
-     *
-     * @param table the one that is changed, as SQL needs it
-     */
-    public String reason(String table, Template condition, boolean isDelete) throws SQLException {
-        if (condition.has(Set.of("SELECT", "TABLE", "WITH"))) {
-            return "the condition reads other rows";
-        }
-        Stream<String> words = IntStream.range(0, condition.tokens.size())
-                .mapToObj(condition::name)
-                .flatMap(name -> name.stream().limit(1));
-        String function = function(words, READING);
-        if (!function.isEmpty()) {
-            return "the condition has " + function + "(), which can read other rows";
-        }
-        List<String> causes = isDelete ? dialect.followUps(connection, table) : triggers(table, table);
-        return causes.isEmpty() ? "" : causes.get(0) + " can change other rows of " + table;
+    public Catalog catalog() {
+        return catalog;
     }
 
-    /** Whether a condition reads only tables other than the one that the job changes, and no view. */
-    public boolean readsOnlyOtherTables(String table, Template condition) throws SQLException {
-        for (Template.Use use : condition.tables()) {
-            String other = fullName(use.table());
-            if (!Sql.text(connection, isPostgres ? SHARED : MYSQL_SHARED, fullName(table), other)
-                    .isEmpty()) {
-                return false;
+    /**
+     * Analyses the condition of a {@code DELETE} or {@code UPDATE}.
+     *
+     * @param alias that of the job's table, such as {@code o.}; can be empty
+     * @param effects all that the job changes besides the rows that match
+     */
+    ConditionAnalysis analyse(TableKey key, String alias, Template condition, List<Effect> effects)
+            throws SQLException {
+        String family = catalog.family(key.table());
+        List<String> tableName =
+                condition.of(alias.isEmpty() ? key.table() : alias).name(0);
+        String outerName = tableName.get(tableName.size() - 1);
+        String reason = "";
+        boolean readsOtherRows = condition.has(Set.of("SELECT", "TABLE"));
+        boolean readsOwnTable = false;
+        boolean usesChance = false;
+        List<String> stable = new ArrayList<>();
+        List<String> unstable = new ArrayList<>();
+        for (String text : Conjuncts.of(condition)) {
+            Template conjunct = condition.of(text);
+            TableReads reads = TableReads.of(catalog, conjunct);
+            String cause = overlap(key, family, new Correlation(conjunct, outerName), reads, effects);
+            cause = cause.isEmpty() ? ownRowOverlap(key.table(), family, text, effects) : cause;
+            reason = reason.isEmpty() ? cause : reason;
+            readsOtherRows |= !reads.isEmpty();
+            readsOwnTable |= reads.mayRead(family);
+            usesChance |= reads.usesChance();
+            (cause.isEmpty() && !reads.usesChance() ? stable : unstable).add("(" + text + ")");
+        }
+        if (reason.isEmpty() && usesChance && readsOtherRows) {
+            reason = "the condition selects other rows each time";
+        }
+        String stablePart = stable.isEmpty() ? "TRUE" : String.join(" AND ", stable);
+        if (unstable.isEmpty()) {
+            return new ConditionAnalysis("", stablePart, readsOtherRows, readsOwnTable, false, List.of(), false);
+        }
+        Template watched = condition.of(String.join(" AND ", unstable));
+        TableReads reads = TableReads.of(catalog, watched);
+        boolean hasSideEffects = !reads.hiddenViews().isEmpty()
+                || reads.tables().stream()
+                        .anyMatch(read -> read.family().equals(family) && !isSameTable(read.table(), key.table()))
+                || effects.stream()
+                        .map(Effect::family)
+                        .anyMatch(changed -> changed == null || changed.equals(family) || reads.mayRead(changed));
+        return new ConditionAnalysis(
+                reason,
+                stablePart,
+                readsOtherRows,
+                readsOwnTable,
+                usesChance,
+                watchedTables(key, watched, reads),
+                hasSideEffects);
+    }
+
+    /** Why the job can change what a conjunct reads in subqueries; empty if it cannot. */
+    private String overlap(
+            TableKey key, String family, Correlation correlation, TableReads reads, List<Effect> effects) {
+        if (!reads.hiddenFunction().isEmpty()) {
+            return "the condition calls " + reads.hiddenFunction() + "(), which can read any table";
+        }
+        if (!reads.hiddenViews().isEmpty()) {
+            return "the account may not see what the view "
+                    + shown(reads.hiddenViews().get(0)) + " reads";
+        }
+        for (Read read : reads.tables()) {
+            Template.Use use = read.use();
+            if (read.family().equals(family) && (use == null || !correlation.isSameRow(use, key.names()))) {
+                return "the condition reads other rows of " + shown(key.table());
             }
         }
-        return !condition.tables().isEmpty();
+        for (Read read : reads.tables()) {
+            for (Effect effect : read.family().equals(family) ? List.<Effect>of() : effects) {
+                boolean overlaps = effect.family() == null || effect.family().equals(read.family());
+                if (overlaps && !readsOwnChildren(correlation, read, effect.foreignKey())) {
+                    return "the condition reads " + shown(read.table()) + ", which " + effect.cause() + " can change";
+                }
+            }
+        }
+        return "";
+    }
+
+    /** {@code SET NULL} would add a NULL to the list of {@code NOT IN}, which is then true for no row. */
+    private static boolean readsOwnChildren(Correlation correlation, Read read, @Nullable ForeignKey key) {
+        Template.Use use = read.use();
+        return use != null
+                && key != null
+                && (correlation.isJoinedTo(use, key.columns(), key.parentColumns())
+                        || (key.onDelete() == ForeignKey.Rule.CASCADE
+                                && correlation.isSelectedFor(use, key.columns(), key.parentColumns())));
+    }
+
+    /** Why changing one row can make another row of the table begin or stop to match; empty if it cannot. */
+    private String ownRowOverlap(String table, String family, String conjunct, List<Effect> effects) {
+        for (Effect effect : effects) {
+            // A trigger of MySQL cannot change the table of the statement that fires it.
+            boolean isOnTable = effect.family() == null ? isPostgres : family.equals(effect.family());
+            Set<String> columns = effect.columns();
+            if (isOnTable
+                    && effect.event() != Event.DELETE
+                    && (columns == null || !Collections.disjoint(columns, SqlWords.words(conjunct)))) {
+                return effect.cause() + " can change other rows of " + shown(table);
+            }
+        }
+        return "";
+    }
+
+    private List<WatchedTable> watchedTables(TableKey key, Template condition, TableReads reads) throws SQLException {
+        if (!reads.hiddenFunction().isEmpty()) {
+            return List.of();
+        }
+        Set<String> names = new LinkedHashSet<>(List.of(catalog.fullName(key.table())));
+        reads.tables().forEach(read -> names.add(read.table()));
+        names.addAll(reads.hiddenViews());
+        Set<String> words = SqlWords.words(condition + " " + String.join(" ", key.names()));
+        boolean namesItsColumns = reads.isComplete()
+                && reads.tables().stream().allMatch(read -> read.use() != null)
+                && !condition.has(Set.of("NATURAL", "DISTINCT", "UNION", "EXCEPT", "INTERSECT"));
+        List<WatchedTable> watched = new ArrayList<>();
+        for (String name : names) {
+            List<String> all;
+            try {
+                all = List.copyOf(Sql.resultColumns(connection, name).keySet());
+            } catch (SQLException refused) {
+                if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                    throw refused;
+                }
+                return List.of(); // for example, a view reads a table that the account may not read
+            }
+            List<String> named = all.stream()
+                    .filter(column -> words.contains(SqlWords.name(column)))
+                    .toList();
+            watched.add(new WatchedTable(name, namesItsColumns && !named.isEmpty() ? named : all));
+        }
+        return watched;
+    }
+
+    private static boolean isSameTable(String fullName, String table) {
+        return fullName.equals(table) || fullName.endsWith("`." + table);
     }
 
     /**
-     * Refuses what would read other values in each chunk.
+     * Refuses statements whose new values, or whose conditions in a join, would be different in each chunk.
      *
      * @param table the one that is changed
-     * @param read those that new values or conditions are from
+     * @param read the tables that new values or conditions come from
      */
     public void checkReads(String table, Collection<String> read) throws SQLException {
+        String family = catalog.family(table);
+        List<Effect> effects = read.isEmpty() ? List.of() : SideEffects.of(catalog, table, Event.UPDATE, Set.of());
         for (String other : read) {
-            if (fullName(other).isEmpty()) {
-                continue; // the name of a query
+            String name = catalog.fullName(other);
+            if (name.isEmpty()) {
+                continue; // the name of a WITH query
             }
-            boolean isShared = !Sql.text(
-                            connection, isPostgres ? SHARED : MYSQL_SHARED, fullName(table), fullName(other))
-                    .isEmpty();
-            List<String> causes = isShared ? List.of("the job") : triggers(table, other);
-            if (!causes.isEmpty()) {
-                String own = table.replace("`", "");
+            TableReads reads = TableReads.ofTable(catalog, name);
+            String cause = reads.mayRead(family) ? "the job" : "";
+            for (Effect effect : effects) {
+                // If the body of a trigger is hidden from the account, nothing suggests that it changes this table.
+                String changed = effect.family();
+                if (cause.isEmpty() && (changed == null ? isPostgres : reads.mayRead(changed))) {
+                    cause = effect.cause();
+                }
+            }
+            if (!cause.isEmpty()) {
                 throw new IllegalArgumentException("""
                         this reads %s, which %s can change, so the result would depend on the order of the rows. \
                         Write --update %s --set … --where …, or --delete-from %3$s --where …, to note the rows first. \
                         For new values, first write them into \
-                        a table of their own""".formatted(other, causes.get(0), own));
+                        a table of their own""".formatted(other, cause, shown(table)));
             }
         }
     }
 
     /**
-     * Refuses to delete rows in chunks if a trigger would see changes of rows that the plain statement has deleted by
-     * then.
+     * Refuses a delete whose {@code ON DELETE SET NULL} would fire update triggers for rows that a later chunk deletes.
+     * The plain statement has deleted those rows by then. MySQL and MariaDB fire no triggers for foreign keys.
      */
-    public void checkClearing(String table) throws SQLException {
-        String trigger = isPostgres ? Sql.text(connection, CLEARING, table) : "";
-        if (!trigger.isEmpty()) {
+    void checkClearing(String table, List<Effect> effects) throws SQLException {
+        String family = catalog.family(table);
+        boolean clears = effects.stream()
+                .anyMatch(effect -> effect.foreignKey() != null
+                        && effect.event() == Event.UPDATE
+                        && family.equals(effect.family()));
+        List<Catalog.Routine> triggers = isPostgres && clears ? catalog.triggers(table, Event.UPDATE) : List.of();
+        if (!triggers.isEmpty()) {
             throw new IllegalArgumentException("a foreign key clears a column of " + table
-                    + " when rows are deleted, and the trigger " + trigger
+                    + " when rows are deleted, and the trigger "
+                    + triggers.get(0).name()
                     + " would run for rows that a later chunk deletes. First set that column to NULL with --update");
         }
     }
 
-    /** Those of an {@code UPDATE} that name a table, or call what may do that. */
-    private List<String> triggers(String table, String named) throws SQLException {
-        String name =
-                named.toLowerCase(Locale.ROOT).replaceAll("[`\"]|.*\\.", "").replaceAll("\\W", ".");
-        String words = "(^|[^a-z0-9_])(call|execute|perform|" + name + ")([^a-z0-9_]|$)";
-        String trigger = Sql.text(connection, isPostgres ? TRIGGER : MYSQL_TRIGGER, fullName(table), words);
-        return trigger.isEmpty() ? List.of() : List.of("the trigger " + trigger);
-    }
-
-    /** The first of some functions that is not the server's own, or for which a condition of PostgreSQL is true. */
+    /**
+     * The first of these functions that is stored in a MySQL database, or whose row in PostgreSQL's {@code pg_proc}
+     * meets a condition; empty if there is none.
+     */
     public String function(Stream<String> names, String condition) throws SQLException {
         String question = "SELECT proname FROM pg_proc WHERE lower(proname) = ANY (string_to_array(?, ',')) AND (";
         return Sql.text(
@@ -146,9 +255,20 @@ public final class Dependencies {
                 names.map(name -> name.toLowerCase(Locale.ROOT)).distinct().collect(Collectors.joining(",")));
     }
 
-    /** The same for all names of a table. */
+    /** The same text for all spellings of a table's name. */
     public String fullName(String table) throws SQLException {
         String name = dialect.quoted(connection, table);
         return isPostgres || name.contains("`.`") ? name : "`" + connection.getCatalog() + "`." + name;
+    }
+
+    /** A table's name in a message. */
+    String shown(String table) {
+        String name = table.replace("`", "");
+        try {
+            String database = isPostgres ? null : connection.getCatalog();
+            return database != null && name.startsWith(database + ".") ? name.substring(database.length() + 1) : name;
+        } catch (SQLException closed) {
+            return name;
+        }
     }
 }

@@ -1,64 +1,164 @@
 package dev.freno.client.change.plan;
 
+import dev.freno.client.change.plan.SideEffects.Effect;
 import dev.freno.client.change.sql.Catalog;
+import dev.freno.client.change.sql.Catalog.Event;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
+import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Template;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Refuses a move that would delete rows without a copy. A foreign key with {@code ON DELETE CASCADE} deletes the
- * children of a moved row, and the move copies only the row itself.
+ * Refuses a move that would delete rows without a copy. A move copies only the rows that match, whereas a foreign key
+ * with {@code ON DELETE CASCADE} or a trigger deletes further rows with them.
  */
 final class MoveCheck {
-    /** Foreign keys can form a cycle. */
-    private static final int MOST_LEVELS = 8;
+    /** So many matching rows are examined for children before the job starts. Each chunk examines its own rows. */
+    private static final int EXAMINED_PARENTS = 100_000;
 
     private final Connection connection;
     private final Dialect dialect;
+    private final Dependencies dependencies;
     private final Catalog catalog;
+    private final boolean isPostgres;
 
-    MoveCheck(Connection connection, Dialect dialect) {
+    MoveCheck(Connection connection, Dialect dialect, Dependencies dependencies) {
         this.connection = connection;
         this.dialect = dialect;
-        this.catalog = Catalog.of(connection, dialect).inAllDatabases();
+        this.dependencies = dependencies;
+        this.catalog = dependencies.catalog().inAllDatabases();
+        this.isPostgres = dialect instanceof PostgreSqlDialect;
     }
 
     /**
      * @param from the table with its alias, as the condition names it
-     * @throws IllegalArgumentException if a row that matches has children, or if the account cannot see whether it has
+     * @throws IllegalArgumentException if rows would be lost, or if the account cannot see whether they would
      */
-    void check(String table, String from, String where) throws SQLException {
+    Move check(String table, String from, Template condition) throws SQLException {
+        checkOwnTable(table);
+        String name = dependencies.shown(table);
+        for (Effect effect : SideEffects.of(catalog, table, Event.DELETE, null)) {
+            if (effect.isOfTrigger() && effect.event() == Event.DELETE) {
+                throw new IllegalArgumentException(effect.cause() + " deletes further rows when one of " + name
+                        + " is deleted, and these would have no copy. There is no command that moves them, too");
+            }
+        }
         String grant = catalog.grantToSeeAllTables(table);
         if (!grant.isEmpty()) {
-            throw new IllegalArgumentException("the account cannot see whether a foreign key deletes rows of other"
-                    + " tables together with those of " + table.replace("`", "") + ". Run first: " + grant);
+            throw new IllegalArgumentException("the account cannot see whether a foreign key of another table deletes"
+                    + " its rows together with those of " + name + ". Run first: " + grant);
         }
-        List<String> moves = new ArrayList<>();
-        addMovesOfChildren(table, from, where, MOST_LEVELS, moves);
-        if (!moves.isEmpty()) {
-            throw new IllegalArgumentException("ON DELETE CASCADE would delete children of " + table.replace("`", "")
-                    + " without a copy. Move the children first:\n" + String.join("\n", moves));
+        List<ForeignKey> cascades = cascades(table);
+        for (ForeignKey key : cascades) {
+            if (dialect.hidesRows(connection, key.child())) {
+                throw new IllegalArgumentException("row level security can hide rows of " + key.child()
+                        + ", which would be deleted without a copy. Move " + name + " as a role that sees all of them");
+            }
+            if (hasChildren(key, from, condition.toString())) {
+                throw new IllegalArgumentException("the foreign key " + key.name() + " would delete rows of "
+                        + dependencies.shown(key.child()) + " without a copy. " + advice(table, from, condition));
+            }
+        }
+        return new Move(cascades);
+    }
+
+    /** The plain statements copy all rows before the first is deleted, so later chunks must find theirs unchanged. */
+    void checkOwnTable(String table) throws SQLException {
+        String family = catalog.family(table);
+        for (Effect effect : SideEffects.of(dependencies.catalog(), table, Event.DELETE, null)) {
+            boolean isDirect = effect.foreignKey() != null || effect.isOfTrigger();
+            if (isDirect && (effect.family() == null ? isPostgres : family.equals(effect.family()))) {
+                throw new IllegalArgumentException(effect.cause() + " can change or delete other rows of "
+                        + dependencies.shown(table)
+                        + " when some are deleted, and these would not be copied as they are now. First copy all rows"
+                        + " in a job of its own, with INSERT … SELECT, and then delete them");
+            }
         }
     }
 
-    private void addMovesOfChildren(String table, String from, String where, int levels, List<String> moves)
-            throws SQLException {
-        for (ForeignKey key : levels == 0 ? List.<ForeignKey>of() : catalog.foreignKeysTo(table)) {
-            String children = "(" + String.join(", ", key.columns()) + ") IN (SELECT "
-                    + String.join(", ", key.parentColumns()) + " FROM " + from + " WHERE (" + where + "))";
-            if (key.onDelete() == ForeignKey.Rule.CASCADE
-                    && !Sql.text(connection, "SELECT 1 FROM " + key.child() + " WHERE " + children + " LIMIT 1")
-                            .isEmpty()) {
-                addMovesOfChildren(key.child(), key.child(), children, levels - 1, moves);
-                String child = dialect.quoted(connection, key.child());
-                String archive = "old_" + child.replaceAll(".*\\.|\\W", "");
-                moves.add("  INSERT INTO " + archive + " SELECT * FROM " + child + " WHERE " + children
-                        + " AND {chunk};\n  DELETE FROM " + child + " WHERE " + children + " AND {chunk};");
-            }
+    private List<ForeignKey> cascades(String table) throws SQLException {
+        return catalog.foreignKeysTo(table).stream()
+                .filter(key -> key.onDelete() == ForeignKey.Rule.CASCADE)
+                .toList();
+    }
+
+    private boolean hasChildren(ForeignKey key, String from, String where) throws SQLException {
+        String join = IntStream.range(0, key.columns().size())
+                .mapToObj(i -> "child." + key.columns().get(i) + " = parent."
+                        + key.parentColumns().get(i))
+                .collect(Collectors.joining(" AND "));
+        String parents = parents(key, from, where) + " LIMIT " + EXAMINED_PARENTS;
+        return !Sql.text(
+                        connection,
+                        "SELECT 1 FROM (" + parents + ") parent JOIN " + key.child() + " child ON " + join + " LIMIT 1")
+                .isEmpty();
+    }
+
+    private static String parents(ForeignKey key, String from, String where) {
+        return "SELECT " + String.join(", ", key.parentColumns()) + " FROM " + from + " WHERE (" + where + ")";
+    }
+
+    /** The statements that move the children first, from the leaves upwards, if that has the same result. */
+    private String advice(String table, String from, Template condition) throws SQLException {
+        Set<String> children = new LinkedHashSet<>();
+        List<String> moves = new ArrayList<>();
+        Set<String> path = new HashSet<>(Set.of(catalog.family(table)));
+        TableReads reads = TableReads.of(catalog, condition);
+        boolean isPossible = !reads.usesChance() && addMoves(table, from, condition.toString(), path, children, moves);
+        for (String child : children) {
+            isPossible &= !reads.mayRead(catalog.family(child));
         }
+        if (!isPossible) {
+            return "Moving the children first is not possible, because the condition depends on them, or the foreign"
+                    + " keys form a cycle. Copy each table in a job of its own, with INSERT … SELECT, and then delete";
+        }
+        List<String> lines = new ArrayList<>();
+        for (String child : children) {
+            String like = isPostgres ? " (LIKE " + child + ");" : " LIKE " + child + ";";
+            lines.add("CREATE TABLE IF NOT EXISTS " + archive(child) + like);
+        }
+        lines.add("and then, each with the same --database:");
+        lines.addAll(moves);
+        return "Move the children first. Execute this in the database:\n" + String.join("\n", lines);
+    }
+
+    /** Returns false if the foreign keys form a cycle. */
+    private boolean addMoves(
+            String table, String from, String where, Set<String> path, Set<String> children, List<String> moves)
+            throws SQLException {
+        for (ForeignKey key : cascades(table)) {
+            if (!hasChildren(key, from, where)) {
+                continue;
+            }
+            String child = key.child();
+            String ofParents = "(" + String.join(", ", key.columns()) + ") IN (" + parents(key, from, where) + ")";
+            if (!path.add(catalog.family(child)) || !addMoves(child, child, ofParents, path, children, moves)) {
+                return false;
+            }
+            path.remove(catalog.family(child));
+            children.add(child);
+            moves.add("freno change --delete-from " + forShell(child) + " --move-to " + forShell(archive(child))
+                    + " --where " + forShell(ofParents));
+        }
+        return true;
+    }
+
+    /** For example {@code old_items} for {@code items}, in the same schema. */
+    private static String archive(String table) {
+        return table.replaceFirst("((?:[`\"])(?=[^`\"]*[`\"]$)|(?=[^.`\"]+$))", "$1old_");
+    }
+
+    private static String forShell(String argument) {
+        return argument.matches("[\\w.]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 }

@@ -27,7 +27,16 @@ public record Key(List<String> parts) {
                 .toList());
     }
 
-    /** For people. */
+    /** The format of a key list: each key is encoded, and followed by a line feed. */
+    public static String encodedLines(List<Key> keys) {
+        return keys.stream().map(key -> key.encoded() + "\n").collect(Collectors.joining());
+    }
+
+    public static List<Key> decodedLines(String text) {
+        return text.lines().map(Key::decoded).toList();
+    }
+
+    /** For messages, such as {@code 42, a,b}. */
     @Override
     public String toString() {
         return String.join(", ", parts);

@@ -211,10 +211,8 @@ final class MySqlCatalog implements Catalog {
             if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
                 throw refused;
             }
-            String account = Sql.text(connection, "SELECT CURRENT_USER()").replace("'", "''");
-            int at = account.lastIndexOf('@');
-            return "GRANT SELECT ON " + MySqlDialect.quoted(schema(table)) + ".* TO '" + account.substring(0, at)
-                    + "'@'" + account.substring(at + 1) + "'";
+            return "GRANT SELECT ON " + MySqlDialect.quoted(schema(table)) + ".* TO "
+                    + new MySqlDialect().account(connection);
         }
     }
 }

@@ -6,7 +6,6 @@ import dev.freno.client.change.sql.TableKey.Column;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,48 +19,18 @@ import org.jspecify.annotations.Nullable;
 
 /** MySQL and MariaDB. What the JDBC drivers call a catalog is what everybody else calls a schema there. */
 final class MySqlDialect implements Dialect {
-    /** Their values are not in the order in which rows with them are compared. */
-    private static final Set<String> NO_ORDER = Set.of("ENUM", "SET");
-
     private static final Set<String> WITHOUT_ROLLBACK = Set.of("MYISAM", "ARIA", "MEMORY", "CSV", "ARCHIVE");
 
-    /** How the plan calls it if all rows of a table, or all entries of an index, are read. */
+    /** The access types of {@code EXPLAIN} that read all rows of a table, or all entries of an index. */
     private static final Set<String> READS_ALL = Set.of("ALL", "index");
-
-    private static final String KEY =
-            "SELECT column_name AS name, UPPER(data_type) AS type FROM information_schema.statistics"
-                    + " JOIN information_schema.columns USING (table_schema, table_name, column_name)"
-                    + " WHERE index_name = 'PRIMARY' AND table_schema = ? AND table_name = ? ORDER BY seq_in_index";
-
-    /** What foreign keys from a table to itself set to NULL when rows are deleted. */
-    private static final String CLEARED = """
-            SELECT column_name FROM information_schema.key_column_usage k
-              JOIN information_schema.referential_constraints c
-                ON c.constraint_schema = k.constraint_schema AND c.constraint_name = k.constraint_name
-            WHERE k.table_schema = ? AND k.table_name = ? AND c.delete_rule = 'SET NULL'
-              AND k.referenced_table_schema = k.table_schema AND k.referenced_table_name = k.table_name""";
-
-    /** Foreign keys from a table to itself. */
-    private static final String OWN_KEYS =
-            "SELECT CONCAT('the foreign key ', constraint_name) FROM information_schema.referential_constraints"
-                    + " WHERE constraint_schema = ? AND table_name = ? AND referenced_table_name = table_name AND delete_rule ";
 
     /** A part of a table's name: in backticks, in the quotes of {@code ANSI_QUOTES}, or bare. */
     private static final Pattern NAME = Pattern.compile("`((?:[^`]|``)+)`|\"((?:[^\"]|\"\")+)\"|[^.]+");
 
-    /** Some servers let only some accounts set the time of their session, or none. */
+    /** The errors with which a server refuses {@code SET timestamp}, as with {@code secure_timestamp}. */
     private static final Set<Integer> DENIED = Set.of(1227, 1290);
 
-    @Override
-    public List<Column> primaryKey(Connection connection, String table) throws SQLException {
-        List<Column> columns = new ArrayList<>();
-        for (Map<String, String> column : Sql.rows(connection, KEY, catalog(connection, table), name(table))) {
-            columns.add(column(connection, table, column.getOrDefault("name", ""), column.getOrDefault("type", "")));
-        }
-        return columns;
-    }
-
-    /** The table's name alone, or that of its schema and its own, without quotes. */
+    /** The parts of a name such as {@code shop.orders}, without quotes. */
     private static List<String> names(String table) {
         return NAME.matcher(table)
                 .results()
@@ -90,48 +59,6 @@ final class MySqlDialect implements Dialect {
         return names.get(names.size() - 1);
     }
 
-    /** The driver would move times by the time zone of this JVM, and return bits as bytes, or as truth values. */
-    private static Column column(Connection connection, String table, String name, String type) throws SQLException {
-        String full = name(table) + "." + name;
-        String text = "%s";
-        int sqlType = Types.VARCHAR;
-        switch (type) {
-            case "FLOAT", "DOUBLE" ->
-                throw new IllegalArgumentException(
-                        "the primary key has " + full + ", which is " + type + ": its values have no exact text");
-            case "TINYINT", "SMALLINT", "MEDIUMINT", "INT", "BIGINT", "DECIMAL", "BIT" -> {
-                text = "%s + 0";
-                sqlType = Types.DECIMAL;
-            }
-            case "DATE", "DATETIME", "TIMESTAMP" -> {
-                text = "CAST(%s AS CHAR)";
-                sqlType = Types.TIMESTAMP;
-            }
-            case "TIME", "YEAR" -> text = "CAST(%s AS CHAR)";
-            case "BINARY", "VARBINARY", "TINYBLOB", "BLOB", "MEDIUMBLOB", "LONGBLOB" -> sqlType = Types.VARBINARY;
-            default -> {}
-        }
-        if (type.equals("TIMESTAMP")) {
-            refuseRepeatedHours(connection, full);
-        }
-        return new Column(quoted(name), text, "", sqlType, Map.of(), !NO_ORDER.contains(type), type.endsWith("INT"));
-    }
-
-    private static void refuseRepeatedHours(Connection connection, String column) throws SQLException {
-        String zone = Sql.text(
-                connection, "SELECT IF(@@session.time_zone = 'SYSTEM', @@system_time_zone, @@session.time_zone)");
-        if (mayRepeatHours(zone)) {
-            throw new IllegalArgumentException(column
-                    + " is a TIMESTAMP in the primary key, whose text repeats when daylight saving time ends."
-                    + " Connect with time_zone = '+00:00'");
-        }
-    }
-
-    /** Whether a time zone may have daylight saving time. */
-    static boolean mayRepeatHours(String zone) {
-        return !zone.matches("[+-]\\d\\d:\\d\\d|UTC|GMT|Etc/.*");
-    }
-
     @Override
     public List<String> columns(Connection connection, String table) throws SQLException {
         return ofTable(
@@ -144,7 +71,7 @@ final class MySqlDialect implements Dialect {
                 .toList();
     }
 
-    /** The first column of what the catalog has about a table. */
+    /** Runs a query whose parameters are the schema and the name of a table, and returns its first column. */
     private static List<String> ofTable(Connection connection, String sql, String table) throws SQLException {
         return Sql.column(connection, sql, catalog(connection, table), name(table));
     }
@@ -167,36 +94,74 @@ final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public List<String> versions(Connection connection, String table) throws SQLException {
-        List<String> columns = columns(connection, table);
-        List<String> cleared = ofTable(connection, CLEARED, table).stream()
-                .map(MySqlDialect::quoted)
-                .toList();
-        return cleared.isEmpty()
-                ? List.of(digest(columns, cleared))
-                : List.of(digest(columns, List.of()), digest(columns, cleared));
+    public boolean sortsNullsFirst() {
+        return true;
     }
 
-    private static String digest(List<String> columns, List<String> cleared) {
+    /** Each column becomes a number first, because texts of different collations cannot be concatenated. */
+    @Override
+    public String hash(List<String> columns) {
         return columns.stream()
-                .map(column -> cleared.contains(column) ? "'-'" : "COALESCE(MD5(" + column + "), '-')")
-                .collect(Collectors.joining(", ", "LEFT(MD5(CONCAT(", ")), 16)"));
+                .map(column -> "COALESCE(CRC32(" + column + "), -1)")
+                .collect(Collectors.joining(
+                        ", ", "CAST(CONV(LEFT(SHA2(CONCAT_WS(',', ", "), 256), 15), 16, 10) AS UNSIGNED)"));
     }
 
     @Override
-    public String lock() {
-        return " FOR UPDATE";
-    }
-
-    @Override
-    public boolean findsFew(Connection connection, String table, String select) throws SQLException {
-        Map<String, String> first = Sql.rows(connection, explain() + select).get(0);
-        if (first.getOrDefault("key", "").isEmpty() || READS_ALL.contains(first.getOrDefault("type", ""))) {
-            return false;
+    public @Nullable IndexAccess indexAccess(Connection connection, String table, String alias, String select)
+            throws SQLException {
+        String shownName = name(alias.isEmpty() ? table : alias.substring(0, alias.length() - 1));
+        double rows = 1;
+        boolean isFirst = true;
+        // The steps of the outer query are in the order of its join.
+        for (Map<String, String> step : Sql.rows(connection, explain() + select)) {
+            if (!step.getOrDefault("id", "").equals("1")) {
+                continue;
+            }
+            // MariaDB adds a percentage if it filters by a second index.
+            String estimate = step.getOrDefault("rows", "").replaceFirst(" .*", "");
+            rows *= estimate.isEmpty() ? 1 : Double.parseDouble(estimate);
+            if (shownName.equalsIgnoreCase(step.get("table"))) {
+                String index = step.getOrDefault("key", "");
+                return index.isEmpty() || READS_ALL.contains(step.getOrDefault("type", ""))
+                        ? null
+                        : new IndexAccess((long) rows, table, isFirst ? index.replaceFirst("\\|.*", "") : "");
+            }
+            isFirst = false;
         }
-        // MariaDB adds a share if it filters by a second index.
-        long rows = Long.parseLong(first.getOrDefault("rows", "").replaceFirst(" .*", ""));
-        return rows <= MOST_FOUND && rows * FEW <= estimatedRows(connection, table);
+        return null;
+    }
+
+    @Override
+    public String account(Connection connection) throws SQLException {
+        String account = Sql.text(connection, "SELECT CURRENT_USER()").replace("'", "''");
+        int at = account.lastIndexOf('@');
+        return "'" + account.substring(0, at) + "'@'" + account.substring(at + 1) + "'";
+    }
+
+    @Override
+    public long rowsDeletedBySession(Connection connection) throws SQLException {
+        List<Map<String, String>> status = Sql.rows(connection, "SHOW SESSION STATUS LIKE 'Handler_delete'");
+        return status.isEmpty() ? 0 : Long.parseLong(status.get(0).getOrDefault("value", "0"));
+    }
+
+    /** MariaDB counts a row of a partitioned table for the table and for the partition. */
+    @Override
+    public int deletesPerRow(Connection connection, String table) throws SQLException {
+        String options =
+                "SELECT create_options FROM information_schema.tables WHERE table_schema = ? AND table_name = ?";
+        return String.join("", ofTable(connection, options, table)).contains("partitioned") ? 2 : 1;
+    }
+
+    @Override
+    public boolean refersToItself(Connection connection, String table) throws SQLException {
+        Catalog catalog = Catalog.of(connection, this);
+        for (ForeignKey key : catalog.foreignKeysTo(table)) {
+            if (key.onDelete() == ForeignKey.Rule.RESTRICT && key.child().equalsIgnoreCase(key.parent())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -239,29 +204,6 @@ final class MySqlDialect implements Dialect {
                                 + " WHERE table_schema = ? AND table_name = ? AND non_unique = 0",
                         table));
         return Long.parseLong(rows);
-    }
-
-    /** A table that is emptied is made again. */
-    @Override
-    public String identity(Connection connection, String table) throws SQLException {
-        return String.join(
-                "",
-                ofTable(
-                        connection,
-                        "SELECT UNIX_TIMESTAMP(create_time) FROM information_schema.tables WHERE table_schema = ? AND table_name = ?",
-                        table));
-    }
-
-    /** A trigger cannot change the table that it is for. */
-    @Override
-    public List<String> followUps(Connection connection, String table) throws SQLException {
-        return ofTable(connection, OWN_KEYS + "IN ('CASCADE', 'SET NULL')", table);
-    }
-
-    @Override
-    public boolean refersToItself(Connection connection, String table) throws SQLException {
-        return !ofTable(connection, OWN_KEYS + "NOT IN ('CASCADE', 'SET NULL')", table)
-                .isEmpty();
     }
 
     @Override

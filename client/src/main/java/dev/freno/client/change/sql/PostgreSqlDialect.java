@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,39 +19,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL. It compares no {@code uuid} with a text, so that each value is cast to the type of its column. Every type
- * can be written as a text without loss.
+ * PostgreSQL. Keys are read as texts, which loses nothing for any type, and are cast back to the type of their column,
+ * because PostgreSQL does not compare a {@code uuid}, for example, with a text.
  */
 public final class PostgreSqlDialect implements Dialect {
-    /**
-     * Finds tables as statements do, with quotes, folded names and the search path. An index may hold columns behind
-     * its key, and need not sort by the operators that SQL finds for the signs.
-     */
-    private static final String KEY = """
-            SELECT quote_ident(attname) AS name, format_type(atttypid, atttypmod) AS type,
-              (SELECT string_agg(CASE WHEN nspname = 'pg_catalog' THEN oprname
-                    ELSE 'OPERATOR(' || quote_ident(nspname) || '.' || oprname || ')' END, ' ' ORDER BY amopstrategy)
-                FROM pg_amop JOIN pg_operator o ON o.oid = amopopr JOIN pg_namespace n ON n.oid = oprnamespace
-                WHERE amopfamily = opcfamily AND amoplefttype = opcintype AND amoprighttype = opcintype
-                  AND amoppurpose = 's') AS operators,
-              collname, collprovider, collversion <> pg_collation_actual_version(c.oid) AS is_old
-            FROM pg_index, unnest(indkey, indclass, indcollation) WITH ORDINALITY AS part (number, class, collation_id, place)
-              JOIN pg_opclass ON pg_opclass.oid = class JOIN pg_attribute ON attnum = number
-              LEFT JOIN pg_collation c ON c.oid = collation_id
-            WHERE indrelid = to_regclass(?) AND indisprimary AND place <= indnkeyatts AND attrelid = indrelid
-            ORDER BY place""";
-
-    /** In the order of the strategies of an index. */
-    private static final List<String> SIGNS = List.of("<", "<=", "=", ">=", ">");
-
-    private static final String OLD_COLLATION = "SELECT datcollversion <> pg_database_collation_actual_version(oid)"
-            + " FROM pg_database WHERE datname = current_database()";
-
     /** A partitioned table has its rows in others, which can be partitioned, too. */
     private static final String PARTS = """
             WITH RECURSIVE part (id) AS (
               SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
-            SELECT relname, GREATEST(reltuples, 0)::bigint AS estimate
+            SELECT relname, oid::regclass::text AS full_name, GREATEST(reltuples, 0)::bigint AS estimate
             FROM part JOIN pg_class ON oid = id WHERE relkind = 'r'""";
 
     private static final String COLUMNS =
@@ -66,40 +41,34 @@ public final class PostgreSqlDialect implements Dialect {
               SELECT 1 FROM pg_index WHERE indrelid = conrelid AND indisvalid
                 AND (indkey::int2[])[0:cardinality(conkey) - 1] @> conkey)""";
 
-    /** A trigger that does not name its table, and executes no text, changes others. */
-    private static final String FOLLOW_UPS = """
-            WITH t (id) AS (SELECT to_regclass(?)::oid)
-            SELECT 'the foreign key ' || conname FROM pg_constraint, t
-            WHERE contype = 'f' AND conrelid = id AND confrelid = id AND confdeltype IN ('c', 'n', 'd')
-            UNION ALL
-            SELECT 'the trigger ' || tgname FROM t, pg_trigger JOIN pg_proc p ON p.oid = tgfoid JOIN pg_class c ON c.oid = tgrelid
-            WHERE tgrelid = id AND NOT tgisinternal AND tgtype & 8 <> 0
-              AND (position(lower(relname) IN lower(prosrc)) > 0 OR prosrc ~* '\\mexecute\\M')""";
-
     private static final String OWN_KEYS = "SELECT conname FROM pg_constraint WHERE contype = 'f'"
             + " AND conrelid = to_regclass(?) AND confrelid = conrelid AND confdeltype IN ('a', 'r')";
 
     private static final String IDENTITY = "SELECT oid || '.' || relfilenode FROM pg_class WHERE oid = to_regclass(?)";
 
-    /**
-     * Since this version, the database knows the version of its collation, and publications can have all tables of a
-     * schema.
-     */
+    /** A {@code BEFORE DELETE} trigger for each row, or a rule. */
+    private static final String KEEPS_ROWS = """
+            WITH RECURSIVE part (id) AS (
+              SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+            SELECT 1 FROM part WHERE EXISTS (SELECT 1 FROM pg_trigger WHERE tgrelid = id AND tgtype & 11 = 11)
+              OR EXISTS (SELECT 1 FROM pg_rewrite WHERE ev_class = id AND ev_type = '4') LIMIT 1""";
+
+    /** The first version in which a publication can have all tables of a schema. */
     private static final int NEWER = 15;
 
     private static final String OR_SCHEMA = " OR oid IN (SELECT pnpubid FROM pg_publication_namespace"
             + " JOIN pg_namespace schema ON schema.oid = pnnspid WHERE nspname = current_schema())";
 
-    private static final Set<String> WHOLE_NUMBERS = Set.of("smallint", "integer", "bigint");
-
     /** A bare name that SQL would not take, such as {@code my-table}. */
     private static final Pattern NEEDS_QUOTES = Pattern.compile("(?U)[^\"]*[^\\w$.\"][^\"]*");
 
-    private static final Pattern SCAN = Pattern.compile("Seq Scan on (?:\"([^\"]+)\"|(\\S+))");
+    /** A step of a query plan that reads a table or an index. */
+    private static final Pattern SCAN = Pattern.compile("(?<kind>Seq|Bitmap Heap|Bitmap Index|Index Only|Index) Scan"
+            + "(?: Backward)?(?: using (?<index>\"[^\"]+\"|\\S+))? on (?<on>\"[^\"]+\"|\\S+)");
 
     private static final Pattern ROWS = Pattern.compile("rows=(\\d+)");
 
-    /** What {@code to_regclass} takes. */
+    /** The name as {@code to_regclass} accepts it. */
     private static String name(String table) {
         return NEEDS_QUOTES.matcher(table).matches() ? "\"" + table.replace(".", "\".\"") + "\"" : table;
     }
@@ -117,47 +86,6 @@ public final class PostgreSqlDialect implements Dialect {
     @Override
     public String overriding() {
         return " OVERRIDING SYSTEM VALUE";
-    }
-
-    @Override
-    public List<Column> primaryKey(Connection connection, String table) throws SQLException {
-        List<Column> columns = new ArrayList<>();
-        for (Map<String, String> row : Sql.rows(connection, KEY, name(table))) {
-            checkCollation(connection, table, row);
-            String type = row.getOrDefault("type", "");
-            Map<String, String> order = new HashMap<>();
-            String[] operators = row.getOrDefault("operators", "").split(" ", -1);
-            for (int i = 0; i < operators.length; i++) {
-                if (!operators[i].equals(SIGNS.get(i))) {
-                    order.put(SIGNS.get(i), operators[i]);
-                }
-            }
-            columns.add(new Column(
-                    row.getOrDefault("name", ""),
-                    "CAST(%s AS text)",
-                    type,
-                    Types.VARCHAR,
-                    Map.copyOf(order),
-                    true,
-                    WHOLE_NUMBERS.contains(type)));
-        }
-        return columns;
-    }
-
-    /**
-     * After an upgrade of the system, an index of texts can be in another order than that in which they compare now.
-     */
-    private static void checkCollation(Connection connection, String table, Map<String, String> column)
-            throws SQLException {
-        boolean isOld = column.getOrDefault("is_old", "").equals("t")
-                || (column.getOrDefault("collprovider", "").equals("d")
-                        && hasNewerCatalogs(connection)
-                        && Sql.text(connection, OLD_COLLATION).equals("t"));
-        if (isOld) {
-            throw new IllegalArgumentException("the primary key of " + table
-                    + " is in the order of an older version of the collation " + column.get("collname")
-                    + ", so the database may not find all rows by it. Run first: REINDEX TABLE " + table);
-        }
     }
 
     private static boolean hasNewerCatalogs(Connection connection) throws SQLException {
@@ -193,29 +121,77 @@ public final class PostgreSqlDialect implements Dialect {
                 arrays);
     }
 
-    /** A row that somebody changes gets the number of that transaction. */
     @Override
-    public List<String> versions(Connection connection, String table) {
-        return List.of("CAST(xmin AS text)");
+    public boolean sortsNullsFirst() {
+        return false;
     }
 
     @Override
-    public String ownVersion(Connection connection) throws SQLException {
-        return Sql.text(connection, "SELECT txid_current() % 4294967296");
+    public String hash(List<String> columns) {
+        return "hashtextextended(CAST(ROW(" + String.join(", ", columns) + ") AS text), 0)";
     }
 
     @Override
-    public boolean findsFew(Connection connection, String table, String select) throws SQLException {
-        List<String> parts = Sql.column(connection, PARTS, name(table));
+    public @Nullable IndexAccess indexAccess(Connection connection, String table, String alias, String select)
+            throws SQLException {
+        Map<String, String> parts = new HashMap<>();
+        for (Map<String, String> part : Sql.rows(connection, PARTS, name(table))) {
+            parts.put(part.getOrDefault("relname", ""), part.getOrDefault("full_name", ""));
+        }
         List<String> plan = Sql.column(connection, "EXPLAIN " + select);
-        Matcher found = ROWS.matcher(plan.get(0));
-        long rows = found.find() ? Long.parseLong(found.group(1)) : Long.MAX_VALUE / FEW;
-        return rows <= MOST_FOUND
-                && rows * FEW <= estimatedRows(connection, table)
-                && plan.stream()
-                        .map(SCAN::matcher)
-                        .noneMatch(scan ->
-                                scan.find() && parts.contains(scan.group(1) == null ? scan.group(2) : scan.group(1)));
+        String firstPart = null;
+        String firstIndex = null;
+        boolean isOuter = true;
+        for (String step : plan) {
+            Matcher scan = SCAN.matcher(step);
+            if (!scan.find()) {
+                isOuter &= firstIndex != null || !step.matches(".*Bitmap(Or|And).*");
+                continue;
+            }
+            String on = scan.group("on").replace("\"", "");
+            String kind = scan.group("kind");
+            if (kind.equals("Bitmap Index")) {
+                firstIndex = firstIndex == null && firstPart != null ? on : firstIndex;
+            } else if (!parts.containsKey(on)) {
+                isOuter &= firstPart != null;
+            } else if (kind.equals("Seq")) {
+                return null;
+            } else if (firstPart == null) {
+                firstPart = parts.get(on);
+                firstIndex = scan.group("index");
+            }
+        }
+        Matcher rows = ROWS.matcher(plan.get(0));
+        if (firstPart == null || !rows.find()) {
+            return null;
+        }
+        String index = isOuter && firstIndex != null ? firstIndex.replace("\"", "") : "";
+        return new IndexAccess(Long.parseLong(rows.group(1)), firstPart, index);
+    }
+
+    @Override
+    public String account(Connection connection) throws SQLException {
+        return Sql.text(connection, "SELECT quote_ident(current_user)");
+    }
+
+    /** {@code FOR UPDATE} needs the right {@code UPDATE}, and leaves out the rows that an update policy hides. */
+    @Override
+    public boolean canLockRows(Connection connection, String table) throws SQLException {
+        return !hidesRows(connection, table)
+                && Sql.text(connection, "SELECT has_any_column_privilege(to_regclass(?), 'UPDATE')", name(table))
+                        .equals("t");
+    }
+
+    @Override
+    public boolean hidesRows(Connection connection, String table) throws SQLException {
+        return Sql.text(connection, "SELECT row_security_active(to_regclass(?))", name(table))
+                .equals("t");
+    }
+
+    @Override
+    public boolean mayKeepDeletedRows(Connection connection, String table) throws SQLException {
+        return hidesRows(connection, table)
+                || !Sql.text(connection, KEEPS_ROWS, name(table)).isEmpty();
     }
 
     @Override
@@ -263,11 +239,6 @@ public final class PostgreSqlDialect implements Dialect {
                 connection,
                 "SELECT pubname FROM pg_publication WHERE puballtables"
                         + (hasNewerCatalogs(connection) ? OR_SCHEMA : ""));
-    }
-
-    @Override
-    public List<String> followUps(Connection connection, String table) throws SQLException {
-        return Sql.column(connection, FOLLOW_UPS, name(table));
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.ArrayList;
@@ -14,18 +15,37 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Executes statements whose answers are short. Values replace their question marks. */
+/** Executes statements whose results are small. The values are bound to the question marks of a statement. */
 public final class Sql {
     private static final HexFormat HEX = HexFormat.of();
 
     private Sql() {}
 
     /**
-     * A part of a statement, and the values for the places in it.
+     * A condition in SQL, and the values for its question marks.
      *
      * <p>Immutable.
      */
     public record Condition(String sql, List<Value> values) {
+        public static final Condition TRUE = new Condition("TRUE", List.of());
+
+        /** The condition with its values written out, for a statement that a person executes. */
+        public String withLiterals(Connection connection) throws SQLException {
+            SqlTokenizer tokenizer = SqlTokenizer.of(connection);
+            boolean hasEscapes = tokenizer.tokens("'\\' -- '").get(0).text().length() > "'\\'".length();
+            StringBuilder text = new StringBuilder();
+            int at = 0;
+            int next = 0;
+            for (SqlTokenizer.Token token : tokenizer.tokens(sql)) {
+                if (token.is("?")) {
+                    text.append(sql, at, token.start())
+                            .append(values.get(next++).literal(hasEscapes));
+                    at = token.end();
+                }
+            }
+            return text.append(sql.substring(at)).toString();
+        }
+
         /** Both conditions together. */
         public Condition and(Condition other) {
             return joined(" AND ", List.of(this, other));
@@ -45,8 +65,16 @@ public final class Sql {
         }
     }
 
-    /** A value, and how it is sent. */
+    /** A value as a text, and the type of {@link Types} in which it is sent to the server. */
     public record Value(int sqlType, String text) {
+        String literal(boolean hasEscapes) {
+            return switch (sqlType) {
+                case Types.DECIMAL -> text;
+                case Types.VARBINARY -> "X'" + text + "'";
+                default -> "'" + (hasEscapes ? text.replace("\\", "\\\\") : text).replace("'", "''") + "'";
+            };
+        }
+
         void bind(PreparedStatement statement, int index) throws SQLException {
             switch (sqlType) {
                 case Types.DECIMAL -> statement.setBigDecimal(index, new BigDecimal(text));
@@ -124,5 +152,37 @@ public final class Sql {
     /** The first column of the first row; empty if there is none. */
     public static String text(Connection connection, String sql, @Nullable Object... values) throws SQLException {
         return column(connection, sql, values).stream().findFirst().orElse("");
+    }
+
+    /** The type of a column, as {@link ResultSetMetaData} describes it. */
+    public record ColumnType(int sqlType, int precision, int scale) {}
+
+    /** The columns that {@code SELECT *} returns from a table or view, by their quoted names. */
+    public static Map<String, ColumnType> resultColumns(Connection connection, String table) throws SQLException {
+        String quote = connection.getMetaData().getIdentifierQuoteString();
+        Map<String, ColumnType> columns = new LinkedHashMap<>();
+        try (PreparedStatement statement = connection.prepareStatement("SELECT * FROM " + table + " LIMIT 0");
+                ResultSet result = statement.executeQuery()) {
+            ResultSetMetaData types = result.getMetaData();
+            for (int i = 1; i <= types.getColumnCount(); i++) {
+                columns.put(
+                        quote + types.getColumnLabel(i).replace(quote, quote + quote) + quote,
+                        new ColumnType(types.getColumnType(i), types.getPrecision(i), types.getScale(i)));
+            }
+        }
+        return columns;
+    }
+
+    /** Whether the server accepts a statement that has no effect. On PostgreSQL, a refusal aborts the transaction. */
+    public static boolean isAllowed(Connection connection, String sql) throws SQLException {
+        try {
+            execute(connection, sql);
+            return true;
+        } catch (SQLException refused) {
+            if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                throw refused;
+            }
+            return false;
+        }
     }
 }

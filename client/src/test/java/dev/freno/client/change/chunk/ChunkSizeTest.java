@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ChunkSizeTest {
-    private final ChunkSize size = new ChunkSize(Duration.ofMillis(100));
+    private final ChunkSize size = new ChunkSize(Duration.ofMillis(100), 0);
 
     @Test
     void took_followsTheTimeOfAChunk() {

@@ -351,8 +351,17 @@ abstract class StatementsContract {
                 "orders | created < '2021-01-01' -- old ones",
                 "orders | COALESCE(total, 0) + 1 > 2 AND state LIKE 'SELECT%'",
                 "posts | author = 1",
+                "replies | parent IS NULL",
+                "topics | id > 7",
+                "orders | customer NOT IN (SELECT id FROM users)",
+                "orders | EXTRACT(YEAR FROM created) < (SELECT MAX(total) FROM totals)",
+                "users | id NOT IN (SELECT author FROM posts)",
+                "users | points = 0 AND NOT EXISTS (SELECT 1 FROM posts p WHERE p.author = users.id AND p.id > 3)",
+                "users | (SELECT COUNT(*) FROM posts WHERE users.id = author) < 2",
+                "users | id IN (SELECT u.id FROM users u LEFT JOIN posts p ON p.author = u.id WHERE p.id IS NULL)",
+                "orders | EXISTS (SELECT 1 FROM orders o JOIN users u ON u.id = o.customer WHERE o.id = orders.id)",
             })
-    void reason_ofWhatIsAboutTheRow_isEmpty(String table, String condition) throws SQLException {
+    void reason_ofWhatTheJobDoesNotChange_isEmpty(String table, String condition) throws SQLException {
         assertThat(reason(table, condition)).isEmpty();
     }
 
@@ -367,9 +376,14 @@ abstract class StatementsContract {
             value = {
                 "orders | total < (SELECT AVG(total) FROM orders) | reads other rows",
                 "orders | customer IN (SELECT customer FROM customers WHERE orders > 1) | reads other rows",
-                "users | id IN (SELECT author FROM posts) | reads other rows",
+                "users | id < (SELECT COUNT(*) FROM posts) | the foreign key",
+                "users | id IN (SELECT post FROM likes) | the foreign key",
+                "users | id IN (SELECT author FROM posts ORDER BY id LIMIT 5) | the foreign key",
+                "users | EXISTS (SELECT 1 FROM posts p WHERE p.author = users.id OR p.id = 1) | the foreign key",
+                "orders | EXISTS (SELECT 1 FROM orders o WHERE o.id = o.id AND o.total > 5) | reads other rows",
+                "orders | id IN (SELECT MAX(id) FROM orders) | reads other rows",
+                "orders | id IN (SELECT id FROM orders WHERE total < (SELECT AVG(total) FROM orders)) | reads other rows",
                 "topics | parent IS NULL | the foreign key",
-                "replies | parent IS NULL | the foreign key",
             })
     void reason_ofWhatMayBeAboutOtherRows_saysWhy(String table, String condition, String reason) throws SQLException {
         assertThat(reason(table, condition)).contains(reason);
@@ -393,8 +407,8 @@ abstract class StatementsContract {
         assertThat(work.reason()).contains("reads other rows");
         List<String> keys = new ArrayList<>();
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(
-                        work.select(List.of(), work.matching().where()))) {
+                ResultSet row =
+                        statement.executeQuery(work.selectKeys(work.matching().where()))) {
             while (row.next()) {
                 keys.add(row.getString(1));
             }

@@ -187,7 +187,8 @@ class StatementsPostgresIT extends StatementsContract {
         execute(
                 "CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.total := coalesce(NEW.total, 0) + 1; RETURN NEW; END'");
         execute("CREATE TRIGGER touch BEFORE UPDATE ON totals FOR EACH ROW EXECUTE FUNCTION touch()");
-        assertThat(reason("orders", "is_rare(total)")).contains("is_rare()");
+        assertThat(reason("logged", "is_rare(n)")).contains("reads other rows of logged");
+        assertThat(reason("orders", "is_rare(total)")).isEmpty();
         assertThat(work(null, "UPDATE totals SET total = 1 WHERE total = 2 AND {chunk}")
                         .reason())
                 .isEmpty();

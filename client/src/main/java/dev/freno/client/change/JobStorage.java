@@ -1,0 +1,86 @@
+package dev.freno.client.change;
+
+import dev.freno.client.change.Step.AfterStop;
+import dev.freno.client.change.checkpoint.CheckpointStore;
+import dev.freno.client.change.checkpoint.JobsTable;
+import dev.freno.client.change.checkpoint.MemoryStore;
+import dev.freno.client.change.checkpoint.TableStore;
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.Tenant;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.Transactions;
+import java.sql.SQLException;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/**
+ * Where a job keeps its checkpoint, and what follows if it can keep none.
+ *
+ * @param name that of the checkpoint, with the tenant; empty if there is no checkpoint
+ * @param refusalIfStillMatching for an update without a checkpoint, which is only safe to repeat if the rows that it has
+ *     changed no longer match; otherwise empty
+ */
+record JobStorage(CheckpointStore store, String name, AfterStop afterStop, String refusalIfStillMatching) {
+    /**
+     * Creates {@code freno_jobs} if necessary.
+     *
+     * @throws IllegalArgumentException if a command can have no checkpoint, and a second run would change rows twice
+     */
+    static JobStorage open(
+            Transactions transactions, Task task, ChangePlan plan, ChangeJob.Options options, Consumer<String> notices)
+            throws SQLException {
+        String name = options.name();
+        if (name == null) {
+            return inMemory(plan);
+        }
+        Dialect dialect = transactions.dialect();
+        try {
+            boolean isCreated = transactions.write(
+                    false,
+                    connection ->
+                            JobsTable.prepare(connection, dialect, plan.key().table()));
+            if (isCreated) {
+                notices.accept("Created the table freno_jobs, in which jobs keep their checkpoints.");
+            }
+        } catch (SQLException refused) {
+            if (options.typedNanos() == null || SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                throw refused;
+            }
+            transactions.rollback();
+            return withoutCheckpoint(plan, SqlFailure.of(refused).message(), notices);
+        }
+        String work = String.join(";\n", task.text());
+        String tenant = transactions.read(Purpose.CHANGE, connection -> Tenant.of(connection, dialect, plan));
+        if (tenant.isEmpty()) {
+            return new JobStorage(new TableStore(dialect, name, work), name, AfterStop.RESUMES, "");
+        }
+        String scoped = String.format(Locale.ROOT, "%.100s tenant %08x", name, (name + "\n" + tenant).hashCode());
+        TableStore store = new TableStore(dialect, scoped, work);
+        transactions.write(false, connection -> store.takeOverOld(connection, new TableStore(dialect, name, work)));
+        return new JobStorage(store, scoped, AfterStop.RESUMES, "");
+    }
+
+    private static JobStorage inMemory(ChangePlan plan) {
+        boolean isSafe = plan.isIdempotent()
+                || (plan.matching() == null && plan.statements().stream().allMatch(sql -> sql.is(0, "DELETE")));
+        return new JobStorage(new MemoryStore(), "", isSafe ? AfterStop.REPEATS_SAFELY : AfterStop.STARTS_OVER, "");
+    }
+
+    /** @param problem a line with the cause, and further lines with the remedy */
+    private static JobStorage withoutCheckpoint(ChangePlan plan, String problem, Consumer<String> notices) {
+        String[] lines = problem.split("\n", 2);
+        String refusal = lines[0] + ", so the job can keep no checkpoint. After a stop, the same command would change"
+                + " rows a second time." + (lines.length > 1 ? " " + lines[1] : "");
+        ChangePlan.Matching matching = plan.matching();
+        boolean isSafe = plan.isDelete() || plan.isIdempotent();
+        if (!isSafe && (matching == null || !matching.analysis().isStable())) {
+            throw new IllegalArgumentException(refusal);
+        }
+        notices.accept(
+                lines[0] + ", so the position is not saved. If the job stops, it starts again from the first row");
+        return isSafe ? inMemory(plan) : new JobStorage(new MemoryStore(), "", AfterStop.REPEATS_SAFELY, refusal);
+    }
+}

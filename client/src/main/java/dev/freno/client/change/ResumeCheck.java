@@ -1,0 +1,111 @@
+package dev.freno.client.change;
+
+import dev.freno.client.change.checkpoint.Checkpoint;
+import dev.freno.client.change.checkpoint.CheckpointStore.Saved;
+import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.chunk.ReloadDetector;
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Key;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a run resumes the checkpoint that it has found, starts a new job, or must do neither. */
+final class ResumeCheck {
+    private ResumeCheck() {}
+
+    /**
+     * Returns the checkpoint to resume, which may be finished; null to start a new job.
+     *
+     * @param typedNanos see {@link ChangeJob.Options}
+     * @throws IllegalStateException if resuming would skip rows, and starting again would change rows twice
+     */
+    static @Nullable Checkpoint of(
+            Connection connection,
+            Dialect dialect,
+            ChangePlan plan,
+            @Nullable ReloadDetector detector,
+            @Nullable Saved saved,
+            @Nullable Long typedNanos)
+            throws SQLException {
+        if (saved == null) {
+            return null;
+        }
+        Checkpoint checkpoint = withCounts(saved.checkpoint(), plan);
+        String problem;
+        switch (checkpoint.state()) {
+            case LISTING -> {
+                return null;
+            }
+            case FINISHED -> {
+                return checkpoint;
+            }
+            case REPORTED -> {
+                // A command that was typed before the report belongs to the job that has just ended.
+                long reportAge = TimeUnit.MICROSECONDS.toNanos(saved.nowMicros() - checkpoint.reportedMicros());
+                return typedNanos != null && reportAge > System.nanoTime() - typedNanos ? null : checkpoint;
+            }
+            case EXPIRED -> problem = "its key list has been removed, because no run touched it for a week";
+            default -> problem = problem(connection, dialect, plan, detector, checkpoint);
+        }
+        if (problem.isEmpty()) {
+            // Release 1.1 went along the key even if the condition reads what the job changes.
+            boolean needsList = !plan.reason().isEmpty() && plan.isDelete() && checkpoint.list() == null;
+            return needsList ? null : checkpoint;
+        }
+        if (plan.isDelete() || plan.isIdempotent()) {
+            return null;
+        }
+        String at = checkpoint.position().at();
+        String rest = at == null || checkpoint.list() != null
+                ? ""
+                : ". To change only the other rows, add to the condition that (" + keyColumns(checkpoint, plan)
+                        + ") is above (" + Key.decoded(at) + ")";
+        throw new IllegalStateException("the job that was stopped on " + saved.since() + " cannot resume: " + problem
+                + ". Nothing was changed now. To start at the first row, give the job another name with --name" + rest);
+    }
+
+    private static String problem(
+            Connection connection,
+            Dialect dialect,
+            ChangePlan plan,
+            @Nullable ReloadDetector detector,
+            Checkpoint checkpoint)
+            throws SQLException {
+        String table = plan.key().table().replace("`", "");
+        if (!keyColumns(checkpoint, plan).equals(keyColumns(plan))) {
+            return "the key of " + table + " is no longer " + checkpoint.keyColumns();
+        }
+        if (detector == null || checkpoint.position().changed() == 0) {
+            return "";
+        }
+        // Release 1.2 kept no sample, only the identity of the table's storage.
+        String identity = checkpoint.sample().identity();
+        String now = dialect.identity(connection, plan.key().table());
+        if (checkpoint.keyColumns().isEmpty() && !identity.isEmpty() && !now.isEmpty() && !identity.equals(now)) {
+            return table + " was emptied or rewritten since then";
+        }
+        return detector.isReloaded(connection, checkpoint.sample())
+                ? "its changes are no longer in " + table + ", which seems to have been emptied and loaded again"
+                : "";
+    }
+
+    static String keyColumns(ChangePlan plan) {
+        return String.join(", ", plan.key().names());
+    }
+
+    private static String keyColumns(Checkpoint checkpoint, ChangePlan plan) {
+        return checkpoint.keyColumns().isEmpty() ? keyColumns(plan) : checkpoint.keyColumns();
+    }
+
+    /** Releases 1.1 and 1.2 counted only the rows of the first statement. */
+    private static Checkpoint withCounts(Checkpoint checkpoint, ChangePlan plan) {
+        Position position = checkpoint.position();
+        return position.tables().isEmpty()
+                ? checkpoint.withTables(List.of(plan.zeroCounts().get(0).withRows(position.changed())))
+                : checkpoint;
+    }
+}

@@ -1,0 +1,176 @@
+package dev.freno.client.change.checkpoint;
+
+import dev.freno.client.change.checkpoint.Checkpoint.State;
+import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.TableCount;
+import java.math.BigInteger;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between a {@link Checkpoint} and its row in {@code freno_jobs}.
+ *
+ * <p>The table keeps the columns that release 1.1 gave it, because accounts that may use it often may not alter it, and
+ * because a new column would stop logical replication. What has no column of its own is in {@code ends_at} as named
+ * values, such as {@code state=RUNNING&run=k3x&end=400000}.
+ */
+final class CheckpointFormat {
+    /** Begins {@code work}. Older releases then see other work under the job's name, and refuse to touch it. */
+    static final String VERSION = "-- format 2\n";
+
+    private static final String FIRST_VALUE = "state=";
+
+    /** Releases 1.1 and 1.2 wrote this and the time into {@code done_to} when they had reported the end. */
+    private static final String OLD_REPORTED = "!";
+
+    /** Release 1.2 wrote this and the number of parts as the end of a job with a key list. */
+    private static final String OLD_LIST = "=";
+
+    /** The columns of a job's row. */
+    record Row(
+            String name,
+            @Nullable String doneTo,
+            String endsAt,
+            long about,
+            long chunks,
+            long seen,
+            long changed,
+            boolean finished) {}
+
+    private CheckpointFormat() {}
+
+    static Row encode(String name, Checkpoint checkpoint) {
+        Position position = checkpoint.position();
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("state", checkpoint.state());
+        values.put("run", checkpoint.run());
+        values.put("key", checkpoint.keyColumns());
+        values.put("end", position.end());
+        values.put("can_start_over", checkpoint.canStartOver());
+        values.put("reported", checkpoint.reportedMicros());
+        values.put("kept", position.kept());
+        values.put(
+                "tables",
+                join(position.tables().stream()
+                        .map(count -> List.of(count.table(), count.action().name(), Long.toString(count.rows())))
+                        .toList()));
+        values.put("identity", checkpoint.sample().identity());
+        values.put(
+                "sample",
+                join(checkpoint.sample().rows().stream()
+                        .map(row -> List.of(row.key(), row.before(), row.after()))
+                        .toList()));
+        KeyList list = checkpoint.list();
+        if (list != null) {
+            BigInteger checksum = list.checksum();
+            values.put("list", list.name());
+            values.put("parts", list.parts());
+            values.put("written_parts", list.writtenParts());
+            values.put("kept_parts", list.keptParts());
+            values.put("checksum", checksum == null ? "" : checksum);
+        }
+        String text = values.entrySet().stream()
+                .map(value -> value.getKey() + "="
+                        + URLEncoder.encode(value.getValue().toString(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining("&"));
+        return new Row(
+                name,
+                position.at(),
+                text,
+                position.about(),
+                position.chunks(),
+                position.seen(),
+                position.changed(),
+                position.finished());
+    }
+
+    static Checkpoint decode(Row row) {
+        if (!row.endsAt().startsWith(FIRST_VALUE)) {
+            return decodeOld(row);
+        }
+        Map<String, String> values = new HashMap<>();
+        for (String value : row.endsAt().split("&", -1)) {
+            String[] halves = value.split("=", 2);
+            values.put(halves[0], URLDecoder.decode(halves[1], StandardCharsets.UTF_8));
+        }
+        List<TableCount> tables = split(values.getOrDefault("tables", "")).stream()
+                .map(count -> new TableCount(
+                        count.get(0), TableCount.Action.valueOf(count.get(1)), Long.parseLong(count.get(2))))
+                .toList();
+        List<TableSample.Row> sample = split(values.getOrDefault("sample", "")).stream()
+                .map(one -> new TableSample.Row(one.get(0), one.get(1), one.get(2)))
+                .toList();
+        String checksum = values.getOrDefault("checksum", "");
+        KeyList list = !values.containsKey("list")
+                ? null
+                : new KeyList(
+                        values.getOrDefault("list", ""),
+                        (int) number(values, "parts"),
+                        (int) number(values, "written_parts"),
+                        (int) number(values, "kept_parts"),
+                        checksum.isEmpty() ? null : new BigInteger(checksum));
+        return new Checkpoint(
+                State.valueOf(values.getOrDefault("state", "")),
+                values.getOrDefault("run", ""),
+                values.getOrDefault("key", ""),
+                position(row, row.doneTo(), values.getOrDefault("end", ""), tables, number(values, "kept")),
+                list,
+                new TableSample(values.getOrDefault("identity", ""), sample),
+                Boolean.parseBoolean(values.get("can_start_over")),
+                number(values, "reported"));
+    }
+
+    /** In 1.1, {@code ends_at} is the last key. In 1.2, the run and the table's identity follow, after blanks. */
+    private static Checkpoint decodeOld(Row row) {
+        String[] parts = row.endsAt().split(" ", -1);
+        String doneTo = row.doneTo();
+        long reported = doneTo != null && doneTo.startsWith(OLD_REPORTED) ? Long.parseLong(doneTo.substring(1)) : 0;
+        State state = row.finished() ? State.FINISHED : State.RUNNING;
+        KeyList list = null;
+        if (parts[0].startsWith(OLD_LIST)) {
+            int count = Integer.parseInt(parts[0].substring(1));
+            String name = String.format(
+                    Locale.ROOT, "%.90s %08x", row.name(), row.name().hashCode());
+            list = new KeyList(name, count, count, 0, null);
+        }
+        return new Checkpoint(
+                reported > 0 ? State.REPORTED : state,
+                parts.length > 1 ? parts[1] : "",
+                "",
+                position(row, row.finished() ? null : doneTo, list == null ? parts[0] : "", List.of(), 0),
+                list,
+                new TableSample(parts.length > 2 ? parts[2] : "", List.of()),
+                false,
+                reported);
+    }
+
+    private static Position position(Row row, @Nullable String at, String end, List<TableCount> tables, long kept) {
+        return new Position(
+                at, end, row.about(), row.chunks(), row.seen(), row.changed(), tables, kept, row.finished());
+    }
+
+    private static long number(Map<String, String> values, String name) {
+        return Long.parseLong(values.getOrDefault(name, "0"));
+    }
+
+    private static String join(List<List<String>> rows) {
+        return rows.stream().map(row -> new Key(row).encoded()).collect(Collectors.joining(" "));
+    }
+
+    private static List<List<String>> split(String text) {
+        List<List<String>> rows = new ArrayList<>();
+        for (String row : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
+            rows.add(Key.decoded(row).parts());
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,155 @@
+package dev.freno.client.change.checkpoint;
+
+import dev.freno.client.change.checkpoint.Checkpoint.State;
+import dev.freno.client.change.checkpoint.CheckpointFormat.Row;
+import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.Transactions;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Removes from {@code freno_jobs} what no job needs any more: the key lists of jobs that are finished or were abandoned
+ * a week ago, and old checkpoints. Each row is a transaction of its own, so that the caller can throttle the removal.
+ *
+ * <p>Confined to a thread.
+ */
+public final class Cleanup {
+    private static final String IS_PART = "name LIKE '% keys _______'";
+    private static final String IS_OLD = "updated_at < CURRENT_TIMESTAMP - INTERVAL '7' DAY";
+
+    /** Rows beyond these limits are left for the next job. */
+    private static final int MOST_PARTS = 20_000;
+
+    private static final int MOST_CHECKPOINTS = 100;
+
+    /** A statement that removes a part of a key list, or removes or expires a checkpoint. */
+    private record Removal(String sql, List<Object> values, boolean isOfPart) {}
+
+    private final Transactions transactions;
+    private final Deque<Removal> removals = new ArrayDeque<>();
+    private final boolean mayDelete;
+
+    private Cleanup(Transactions transactions, boolean mayDelete) {
+        this.transactions = transactions;
+        this.mayDelete = mayDelete;
+    }
+
+    /**
+     * Finds the rows to remove.
+     *
+     * @param ownName the job that is running, whose checkpoint stays however old it is
+     */
+    public static Cleanup find(Transactions transactions, String ownName) throws SQLException {
+        boolean mayDelete = transactions.read(
+                Sessions.Purpose.CHANGE,
+                connection -> Sql.isAllowed(connection, "EXPLAIN DELETE FROM freno_jobs WHERE name = ''"));
+        Cleanup cleanup = new Cleanup(transactions, mayDelete);
+        return transactions.read(Sessions.Purpose.CHANGE, connection -> {
+            // A job writes its checkpoint before its list. Parts are read first, so none is mistaken for an orphan.
+            List<String> parts = Sql.column(
+                    connection,
+                    "SELECT name FROM freno_jobs WHERE " + IS_PART + (mayDelete ? "" : " AND NOT finished") + " LIMIT "
+                            + MOST_PARTS);
+            Set<String> listsInUse = cleanup.examineCheckpoints(connection, ownName);
+            for (String part : parts) {
+                if (!listsInUse.contains(part.substring(0, part.lastIndexOf(" keys ")))) {
+                    cleanup.addPart(part);
+                }
+            }
+            return cleanup;
+        });
+    }
+
+    /** Returns the names of the key lists that are still needed. */
+    private Set<String> examineCheckpoints(Connection connection, String ownName) throws SQLException {
+        // Jobs of a Java program are never reported, and stay: their name means "done once and for all".
+        String select = "SELECT " + TableStore.COLUMNS + ", " + IS_OLD + " AS is_old FROM freno_jobs WHERE NOT ("
+                + IS_PART + ") AND (NOT finished OR ends_at LIKE '%&list=%' OR (" + IS_OLD
+                + " AND (ends_at LIKE 'state=REPORTED%' OR done_to LIKE '!%'))) LIMIT " + Integer.MAX_VALUE;
+        Set<String> listsInUse = new HashSet<>();
+        try (PreparedStatement statement = Sql.prepare(connection, select);
+                ResultSet result = statement.executeQuery()) {
+            while (result.next()) {
+                Row row = TableStore.row(result);
+                if (row.endsAt().isEmpty()) {
+                    continue; // not a checkpoint
+                }
+                Checkpoint checkpoint = CheckpointFormat.decode(row);
+                KeyList list = checkpoint.list();
+                boolean isOld = result.getBoolean("is_old") && !row.name().equals(ownName);
+                boolean isUnfinished = checkpoint.state() == State.LISTING || checkpoint.state() == State.RUNNING;
+                boolean isAbandoned = isOld && removals.size() < MOST_CHECKPOINTS && addCheckpoint(row, checkpoint);
+                if (list != null && (isUnfinished || checkpoint.state() == State.FINISHED)) {
+                    listsInUse.add(list.keptName());
+                    if (isUnfinished && !isAbandoned) {
+                        listsInUse.add(list.name());
+                    }
+                }
+            }
+        }
+        return listsInUse;
+    }
+
+    /** Returns whether the checkpoint is to be removed, or to expire. */
+    private boolean addCheckpoint(Row row, Checkpoint checkpoint) {
+        String unchanged = " WHERE name = ? AND ends_at = ? AND chunks = ?";
+        boolean isNeeded = checkpoint.state() == State.FINISHED
+                || (checkpoint.state() == State.RUNNING && !checkpoint.canStartOver())
+                || checkpoint.state() == State.EXPIRED;
+        if (!isNeeded && mayDelete) {
+            List<Object> values = List.of(row.name(), row.endsAt(), row.chunks());
+            removals.add(new Removal("DELETE FROM freno_jobs" + unchanged, values, false));
+            return true;
+        }
+        if (checkpoint.list() != null && checkpoint.state() == State.RUNNING) {
+            String expired = CheckpointFormat.encode(row.name(), checkpoint.in(State.EXPIRED, 0))
+                    .endsAt();
+            List<Object> values = List.of(expired, row.name(), row.endsAt(), row.chunks());
+            removals.add(new Removal("UPDATE freno_jobs SET ends_at = ?" + unchanged, values, false));
+            return true;
+        }
+        return false;
+    }
+
+    /** An account without the right {@code DELETE} empties the row instead. */
+    private void addPart(String name) {
+        String sql = mayDelete
+                ? "DELETE FROM freno_jobs WHERE name = ?"
+                : "UPDATE freno_jobs SET work = '', done_to = NULL, finished = TRUE WHERE name = ?";
+        removals.add(new Removal(sql, List.of(name), true));
+    }
+
+    public boolean isDone() {
+        return removals.isEmpty();
+    }
+
+    /** Removes one row, in a transaction of its own. */
+    public void next() throws SQLException {
+        Removal removal = removals.element();
+        int rows;
+        try {
+            rows = transactions.write(
+                    false,
+                    connection -> Sql.execute(
+                            connection, removal.sql(), removal.values().toArray()));
+        } catch (SQLException failed) {
+            if (SqlFailure.of(failed).kind() == SqlFailure.Kind.BUSY) {
+                removals.clear(); // another job is using or removing the same rows
+            }
+            throw failed;
+        }
+        removals.remove();
+        if (rows == 0 && !removal.isOfPart()) {
+            removals.clear(); // an abandoned job has just been resumed, and needs its list
+        }
+    }
+}

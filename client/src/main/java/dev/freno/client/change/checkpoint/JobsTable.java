@@ -1,0 +1,111 @@
+package dev.freno.client.change.checkpoint;
+
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientException;
+import java.util.List;
+
+/**
+ * Creates the table {@code freno_jobs}, which is a guest in the user's schema: it must break neither backups, nor
+ * logical replication, nor the jobs of other roles.
+ */
+public final class JobsTable {
+    private static final String NAME = "freno_jobs";
+
+    private static final String CREATE = """
+            CREATE TABLE IF NOT EXISTS freno_jobs (
+              name VARCHAR(128) NOT NULL PRIMARY KEY,
+              work TEXT NOT NULL,
+              done_to TEXT NULL,
+              ends_at TEXT NOT NULL,
+              about BIGINT NOT NULL,
+              chunks BIGINT NOT NULL,
+              seen BIGINT NOT NULL,
+              changed BIGINT NOT NULL,
+              finished BOOLEAN NOT NULL,
+              started_at {instant} NOT NULL DEFAULT CURRENT_TIMESTAMP,
+              updated_at {instant} NOT NULL DEFAULT CURRENT_TIMESTAMP
+            )""";
+
+    /** The server checks the rights for these, and writes nothing. */
+    private static final List<String> USES = List.of(
+            "EXPLAIN UPDATE freno_jobs SET about = about WHERE name = ''",
+            "EXPLAIN INSERT INTO freno_jobs (name, work, ends_at, about, chunks, seen, changed, finished)"
+                    + " VALUES ('', '', '', 0, 0, 0, 0, FALSE)");
+
+    /**
+     * The grants that are missing, if this role may give them. The owner of the database and roles that may write to a
+     * table of the job's schema get all rights. Roles that may only read such a table get {@code SELECT}, for backups.
+     */
+    private static final String MISSING_GRANTS = """
+            WITH jobs AS (SELECT oid FROM pg_class WHERE oid = to_regclass('freno_jobs') AND pg_has_role(relowner, 'USAGE')),
+            tables AS (SELECT relowner, relacl FROM pg_class WHERE relkind IN ('r', 'p') AND relname <> 'freno_jobs'
+              AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass(?))),
+            users (role, writes) AS (
+              SELECT datdba, true FROM pg_database WHERE datname = current_database()
+              UNION SELECT relowner, true FROM tables
+              UNION SELECT grantee, privilege_type <> 'SELECT' FROM tables, aclexplode(relacl)
+                WHERE privilege_type IN ('SELECT', 'INSERT', 'UPDATE', 'DELETE'))
+            SELECT 'GRANT ' || CASE WHEN writes THEN 'SELECT, INSERT, UPDATE, DELETE' ELSE 'SELECT' END
+              || ' ON freno_jobs TO ' || string_agg(quote_ident(rolname), ', ')
+            FROM jobs, users JOIN pg_roles r ON r.oid = role
+            WHERE NOT has_table_privilege(role, jobs.oid, CASE WHEN writes THEN 'UPDATE' ELSE 'SELECT' END)
+            GROUP BY writes""";
+
+    /** PostgreSQL's SQLSTATE for an object that is not in the required state. */
+    private static final String NOT_READY = "55000";
+
+    private JobsTable() {}
+
+    /**
+     * Makes sure that the table exists, and that the account can use it. Works within the caller's transaction.
+     *
+     * @param jobTable the table that the job changes
+     * @return whether the table had to be created
+     * @throws SQLException whose first line says why the job can have no checkpoint, and whose further lines are the
+     *     statements with which an administrator can change that
+     */
+    public static boolean prepare(Connection connection, Dialect dialect, String jobTable) throws SQLException {
+        String grant = "GRANT SELECT, INSERT, UPDATE, DELETE ON freno_jobs TO " + dialect.account(connection) + ";";
+        String create = CREATE.replace("{instant}", dialect.instant()) + dialect.tableOptions();
+        boolean exists = dialect.hasTable(connection, NAME);
+        String publication = exists ? "" : dialect.publication(connection);
+        if (!publication.isEmpty()) {
+            throw new SQLNonTransientException(
+                    "subscribers of the publication " + publication + " would stop at a new table " + NAME
+                            + "\nCreate it on the subscribers first, and then here:\n" + create + ";\n" + grant,
+                    NOT_READY);
+        }
+        try {
+            if (!exists) {
+                Sql.execute(connection, create);
+            }
+            for (String use : USES) {
+                Sql.execute(connection, use);
+            }
+        } catch (SQLException refused) {
+            String state = String.valueOf(refused.getSQLState());
+            if (state.equals("23505") || state.equals("42P07") || state.equals("42710")) {
+                throw new SQLException("another job is creating " + NAME, SqlFailure.CHANGED, refused);
+            }
+            if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                throw refused;
+            }
+            throw new SQLNonTransientException(
+                    "the account may not " + (exists ? "write to" : "create") + " the table " + NAME
+                            + "\nAn administrator can allow that with:\n" + (exists ? "" : create + ";\n") + grant,
+                    state,
+                    refused);
+        }
+        if (dialect instanceof PostgreSqlDialect) {
+            for (String missing : Sql.column(connection, MISSING_GRANTS, jobTable)) {
+                Sql.execute(connection, missing);
+            }
+        }
+        return !exists;
+    }
+}

@@ -1,0 +1,34 @@
+package dev.freno.client.change.checkpoint;
+
+import java.sql.Connection;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The store of a job that has no name, or whose account cannot use {@code freno_jobs}. It keeps only key lists. */
+public final class MemoryStore implements CheckpointStore {
+    private final Map<String, String> parts = new HashMap<>();
+
+    @Override
+    public boolean isDurable() {
+        return false;
+    }
+
+    @Override
+    public @Nullable Saved read(Connection connection) {
+        return null;
+    }
+
+    @Override
+    public void save(Connection connection, Checkpoint checkpoint) {}
+
+    @Override
+    public void writePart(Connection connection, String list, int part, String keys) {
+        parts.put(list + " " + part, keys);
+    }
+
+    @Override
+    public String readPart(Connection connection, String list, int part) {
+        return parts.getOrDefault(list + " " + part, "");
+    }
+}

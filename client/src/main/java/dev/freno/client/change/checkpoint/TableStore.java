@@ -1,0 +1,234 @@
+package dev.freno.client.change.checkpoint;
+
+import dev.freno.client.change.checkpoint.Checkpoint.State;
+import dev.freno.client.change.checkpoint.CheckpointFormat.Row;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a job's checkpoint as a row of {@code freno_jobs}, and each part of its key list as a further row.
+ *
+ * <p>The row stays when the job is finished. Otherwise "finished" and "never started" would look the same, and a second
+ * run that was started meanwhile would change all rows again.
+ */
+public final class TableStore implements CheckpointStore {
+    static final String COLUMNS = "name, done_to, ends_at, about, chunks, seen, changed, finished";
+
+    private static final String INSERT = "INSERT INTO freno_jobs"
+            + " (done_to, ends_at, about, chunks, seen, changed, finished, work, name) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+
+    /** The class of SQLSTATEs for violated constraints, such as a duplicate key. */
+    private static final String CONSTRAINT = "23";
+
+    private static final int LONGEST_WORK = 16_000;
+
+    private final Dialect dialect;
+    private final String name;
+    private final String work;
+
+    /** The row as this run has last read or written it; null if there is none. */
+    private @Nullable Row stored;
+
+    /** The run of {@link #stored}; null if an older release wrote the row. */
+    private @Nullable String storedRun;
+
+    /**
+     * PostgreSQL's {@code ctid} of the row. A search by name would read each old version of the row for as long as some
+     * other transaction might need it.
+     */
+    private @Nullable String address;
+
+    /**
+     * Reads nothing yet.
+     *
+     * @param work the job's statements, so that no other job resumes under the same name
+     */
+    public TableStore(Dialect dialect, String name, String work) {
+        this.dialect = dialect;
+        this.name = name;
+        this.work = work.length() <= LONGEST_WORK
+                ? work
+                : String.format(Locale.ROOT, "%.1000s … (%d letters, %08x)", work, work.length(), work.hashCode());
+    }
+
+    @Override
+    public boolean isDurable() {
+        return true;
+    }
+
+    @Override
+    public @Nullable Saved read(Connection connection) throws SQLException {
+        stored = null;
+        storedRun = null;
+        address = null;
+        String select = "SELECT " + COLUMNS + ", work, updated_at, " + dialect.micros()
+                + " AS now_micros FROM freno_jobs WHERE name = ?";
+        try (PreparedStatement statement = Sql.prepare(connection, select, name);
+                ResultSet result = statement.executeQuery()) {
+            if (!result.next()) {
+                return null;
+            }
+            String storedWork = result.getString("work");
+            boolean isOld = storedWork.equals(work);
+            if (!isOld && !storedWork.equals(CheckpointFormat.VERSION + work)) {
+                throw new IllegalStateException("the job '" + name + "' has done other work before, give this one"
+                        + " another name: " + storedWork.replace(CheckpointFormat.VERSION, ""));
+            }
+            Row row = row(result);
+            Checkpoint checkpoint = CheckpointFormat.decode(row);
+            stored = row;
+            storedRun = isOld ? null : checkpoint.run();
+            String since = String.valueOf(result.getString("updated_at")).replaceFirst("\\..*", "");
+            return new Saved(checkpoint, since, result.getLong("now_micros"));
+        }
+    }
+
+    /** Reads a result that has the {@link #COLUMNS}. */
+    static Row row(ResultSet result) throws SQLException {
+        return new Row(
+                result.getString("name"),
+                result.getString("done_to"),
+                result.getString("ends_at"),
+                result.getLong("about"),
+                result.getLong("chunks"),
+                result.getLong("seen"),
+                result.getLong("changed"),
+                result.getBoolean("finished"));
+    }
+
+    @Override
+    public void save(Connection connection, Checkpoint checkpoint) throws SQLException {
+        Row row = CheckpointFormat.encode(name, checkpoint);
+        Row before = stored;
+        if (before == null) {
+            insert(connection, row);
+        } else {
+            update(connection, before, row, !checkpoint.run().equals(storedRun));
+        }
+        stored = row;
+        storedRun = checkpoint.run();
+    }
+
+    private void insert(Connection connection, Row row) throws SQLException {
+        try {
+            Sql.execute(connection, INSERT, values(row, CheckpointFormat.VERSION + work, name));
+        } catch (SQLException failed) {
+            throw String.valueOf(failed.getSQLState()).startsWith(CONSTRAINT) ? anotherRun(failed) : failed;
+        }
+    }
+
+    private void update(Connection connection, Row before, Row row, boolean isNewRun) throws SQLException {
+        if (row.equals(before)) {
+            return; // MySQL can report 0 changed rows for this, as if another run had been faster
+        }
+        String sql = "UPDATE freno_jobs SET done_to = ?, ends_at = ?, about = ?, chunks = ?, seen = ?, changed = ?,"
+                + " finished = ?, updated_at = CURRENT_TIMESTAMP"
+                + (isNewRun ? ", work = ?, started_at = CURRENT_TIMESTAMP" : "")
+                + " WHERE name = ? AND ends_at = ? AND chunks = ?";
+        @Nullable Object[] values = isNewRun
+                ? values(row, CheckpointFormat.VERSION + work, name, before.endsAt(), before.chunks())
+                : values(row, name, before.endsAt(), before.chunks());
+        try (PreparedStatement statement = Sql.prepare(connection, dialect.inPlace(sql, address), values)) {
+            boolean returnsAddress = statement.execute();
+            if (returnsAddress) {
+                try (ResultSet result = statement.getResultSet()) {
+                    address = result.next() ? result.getString(1) : null;
+                }
+            }
+            if (returnsAddress ? address == null : statement.getUpdateCount() == 0) {
+                throw anotherRun(null);
+            }
+        }
+    }
+
+    private static @Nullable Object[] values(Row row, Object... more) {
+        @Nullable Object[] first = {
+            row.doneTo(), row.endsAt(), row.about(), row.chunks(), row.seen(), row.changed(), row.finished()
+        };
+        @Nullable Object[] all = Arrays.copyOf(first, first.length + more.length);
+        System.arraycopy(more, 0, all, first.length, more.length);
+        return all;
+    }
+
+    private static SQLTransientException anotherRun(@Nullable SQLException cause) {
+        return new SQLTransientException("another run of this job is at work, too", SqlFailure.CHANGED, cause);
+    }
+
+    /**
+     * Marks a finished job as reported, so that the same command starts a new job instead of printing "already done".
+     *
+     * @return false if the job is not finished, or if another run has reported it
+     */
+    public boolean report(Connection connection) throws SQLException {
+        Saved saved = read(connection);
+        if (saved == null || saved.checkpoint().state() != State.FINISHED) {
+            return false;
+        }
+        try {
+            save(connection, saved.checkpoint().in(State.REPORTED, saved.nowMicros()));
+            return true;
+        } catch (SQLTransientException failed) {
+            if (!SqlFailure.CHANGED.equals(failed.getSQLState())) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Continues a checkpoint that release 1.2 or older has written under the job's name without the tenant.
+     *
+     * @return whether there was such a checkpoint
+     */
+    public boolean takeOverOld(Connection connection, TableStore unscoped) throws SQLException {
+        Saved old = read(connection) == null ? unscoped.read(connection) : null;
+        if (old == null || unscoped.storedRun != null || old.checkpoint().state() == State.REPORTED) {
+            return false;
+        }
+        save(connection, old.checkpoint());
+        if (old.checkpoint().state() == State.RUNNING) {
+            Checkpoint retired =
+                    old.checkpoint().with(old.checkpoint().position().finish(), null, TableSample.NONE);
+            unscoped.save(connection, retired.in(State.REPORTED, old.nowMicros()));
+        }
+        return true;
+    }
+
+    static String partName(String list, int part) {
+        return String.format(Locale.ROOT, "%s keys %07d", list, part);
+    }
+
+    @Override
+    public void writePart(Connection connection, String list, int part, String keys) throws SQLException {
+        Sql.execute(connection, INSERT, null, "", 0, 0, 0, 0, false, keys, partName(list, part));
+    }
+
+    @Override
+    public String readPart(Connection connection, String list, int part) throws SQLException {
+        String select = "SELECT work, done_to FROM freno_jobs WHERE name = ? AND NOT finished";
+        try (PreparedStatement statement = Sql.prepare(connection, select, partName(list, part));
+                ResultSet result = statement.executeQuery()) {
+            if (!result.next()) {
+                // Another run may have finished the job. The next try then finds that in the checkpoint.
+                throw new SQLTransientException("the key list of this job is gone from freno_jobs."
+                        + " Look at the table before you run it again");
+            }
+            String old = result.getString("done_to");
+            if (old == null) {
+                return result.getString("work");
+            }
+            // Release 1.2 wrote a line for each key, with a blank and the version of the row behind the key.
+            return old.lines().map(line -> line.split(" ", 2)[0] + "\n").collect(Collectors.joining());
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package dev.freno.client.change.chunk;
+
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.RowChange;
+import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.Template;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.sql.SQLWarning;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Executes a job's statements for a chunk, and rolls back if one of them has changed more rows than the chunk has. */
+public final class StatementWriter implements ChunkWriter {
+    /** The warnings with which MySQL reports that it has stored another value than it was given. */
+    private static final Set<Integer> VALUE_CHANGED = Set.of(1048, 1263, 1264, 1265, 1366);
+
+    private final ChangePlan plan;
+    private final List<Template> statements;
+
+    /** How many rows were in the largest chunk that had more than the chunker expected. */
+    private long largestChunk;
+
+    /**
+     * Prepares nothing yet.
+     *
+     * @param statements those of the plan, with or without the user's condition
+     */
+    public StatementWriter(ChangePlan plan, List<Template> statements) {
+        this.plan = plan;
+        this.statements = statements;
+    }
+
+    /** Otherwise a row that is written, or becomes old enough, between two statements is seen only by the second. */
+    @Override
+    public boolean needsOneSnapshot() {
+        return statements.stream().filter(statement -> !statement.is(0, "SET")).count() > 1;
+    }
+
+    @Override
+    public Result write(Connection connection, Request request) throws SQLException {
+        long began = System.nanoTime();
+        List<TableCount> counts = new ArrayList<>();
+        for (int i = 0; i < statements.size(); i++) {
+            Template statement = statements.get(i);
+            int changed = execute(connection, statement, request.rows());
+            if (statement.is(0, "SET")) {
+                continue;
+            }
+            if (changed > Math.max(request.mostRows(), largestChunk) && plan.changesOnlyTheChunk(i)) {
+                rollBackOversized(connection, statement, request.rows(), changed);
+            }
+            long copied = counts.isEmpty() ? changed : counts.get(0).rows();
+            if (copied < changed && RowChange.isMove(statements.get(0), statement)) {
+                throw new IllegalStateException("rolled back: of " + changed + " rows that would be deleted, only "
+                        + copied + " were copied. The others are in the new table already, or it does not accept them");
+            }
+            counts.add(plan.count(i, changed));
+        }
+        return Result.of(counts.get(0).rows(), counts, System.nanoTime() - began);
+    }
+
+    private int execute(Connection connection, Template statement, ChunkRows rows) throws SQLException {
+        try (PreparedStatement prepared = plan.key().prepare(connection, "", statement, rows)) {
+            if (!prepared.execute()) {
+                int changed = prepared.getUpdateCount();
+                if (plan.isDelete() && !statement.is(0, "DELETE") && !statement.syntax.isPostgres) {
+                    checkWarnings(prepared.getWarnings());
+                }
+                return changed;
+            }
+            int returned = 0;
+            try (ResultSet row = prepared.getResultSet()) {
+                while (row.next()) {
+                    returned++;
+                }
+            }
+            return returned;
+        }
+    }
+
+    /** Without strict mode, MySQL cuts values to fit the archive. Deleting the originals would make that final. */
+    private static void checkWarnings(@Nullable SQLWarning first) {
+        for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
+            if (VALUE_CHANGED.contains(warning.getErrorCode())) {
+                throw new IllegalStateException("rolled back, because a copy would differ from its row: "
+                        + warning.getMessage() + ". Give that column the type of the original first");
+            }
+        }
+    }
+
+    /**
+     * @throws IllegalStateException if the statement has left its chunk
+     * @throws SQLTransientException if the chunk does have so many rows: others have just added them, or several rows
+     *     have the same key
+     */
+    private void rollBackOversized(Connection connection, Template statement, ChunkRows rows, int changed)
+            throws SQLException {
+        connection.rollback();
+        long present = plan.key().count(connection, rows);
+        if (changed > present) {
+            throw new IllegalStateException(
+                    "rolled back, since this changed " + changed + " rows in a chunk of " + present + ": " + statement);
+        }
+        largestChunk = present;
+        throw new SQLTransientException("there are more rows in the chunk than before", SqlFailure.CHANGED);
+    }
+}

@@ -1,0 +1,144 @@
+package dev.freno.client.change.chunk;
+
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangePlan.Matching;
+import dev.freno.client.change.plan.ConditionAnalysis;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Index;
+import dev.freno.client.change.sql.IndexAccess;
+import dev.freno.client.change.sql.IndexCursor;
+import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.sql.TableKey.Column;
+import dev.freno.client.change.sql.Transactions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.List;
+
+/**
+ * Chooses the {@link Chunker} and the {@link ChunkWriter} for a plan. It queries the catalog and the query planner,
+ * in transactions of its own.
+ */
+public final class Strategy {
+    /** An index is worth its random reads if the table has at least so many times as many rows as the index finds. */
+    private static final int FEW = 4;
+
+    private final Transactions transactions;
+    private final Connection connection;
+    private final Dialect dialect;
+    private final ChangePlan plan;
+    private final TableKey key;
+
+    public Strategy(Transactions transactions, ChangePlan plan) {
+        this.transactions = transactions;
+        this.connection = transactions.connection();
+        this.dialect = transactions.dialect();
+        this.plan = plan;
+        this.key = plan.key();
+    }
+
+    /** Whether the keys of all matching rows must be listed first. */
+    public boolean needsKeyList() throws SQLException {
+        return transactions.read(Purpose.CHANGE, open -> findIfKeyListIsNeeded());
+    }
+
+    private boolean findIfKeyListIsNeeded() throws SQLException {
+        Matching matching = plan.matching();
+        if (matching == null) {
+            return false;
+        }
+        boolean canChangeTwice = !matching.isGone() && !matching.isIdempotent();
+        return !plan.reason().isEmpty()
+                || !key.isOrdered()
+                || (canChangeTwice && beginsWithState(key) && key.estimatedRows(connection) < KeySearch.MOST_ROWS / 2);
+    }
+
+    /**
+     * Whether a key looks like {@code (state, id)}, which partitioning by state demands. If the application changes the
+     * state of a row that is done, the row comes again in the order of that key.
+     */
+    private static boolean beginsWithState(TableKey key) {
+        List<Column> columns = key.columns();
+        Column first = columns.get(0);
+        boolean isText = first.sqlType() == Types.VARCHAR
+                && !first.isWholeNumber()
+                && !first.type().matches("uuid|bytea|date|timestamp.*|numeric.*");
+        return columns.size() > 1 && isText && columns.get(columns.size() - 1).isWholeNumber();
+    }
+
+    /** The chunker for a job without a key list. */
+    public Chunker chunker(int pageSize) throws SQLException {
+        return transactions.read(Purpose.SEARCH, open -> chooseChunker(pageSize));
+    }
+
+    private Chunker chooseChunker(int pageSize) throws SQLException {
+        Matching matching = plan.matching();
+        Chunker alongKey = new KeysetChunker(transactions, key, plan.canStartOver());
+        if (matching == null || !matching.analysis().isStable()) {
+            return alongKey;
+        }
+        if (matching.hasChildren() && dialect.refersToItself(connection, key.table())) {
+            // Rows that refer to others usually have higher keys, and have to be deleted first.
+            return alongIndex(matching, List.of(), true, pageSize, 0);
+        }
+        IndexAccess access = dialect.indexAccess(
+                connection, key.table(), matching.alias(), plan.selectKeys("(" + matching.where() + ")"));
+        long tableRows = key.estimatedRows(connection);
+        if (access == null || access.estimatedRows() > tableRows / FEW) {
+            return alongKey;
+        }
+        long rows = access.estimatedRows();
+        List<Column> indexColumns = matching.isGone() ? indexColumns(access) : List.of();
+        // To sort a page by the table's key, the database reads all rows that the index finds, again for each page.
+        boolean isCheaper = !indexColumns.isEmpty() || (double) rows * (rows / pageSize + 1) <= tableRows;
+        return isCheaper ? alongIndex(matching, indexColumns, false, pageSize, rows) : alongKey;
+    }
+
+    private List<Column> indexColumns(IndexAccess access) throws SQLException {
+        if (access.index().isEmpty()) {
+            return List.of();
+        }
+        return Index.readAll(connection, dialect, access.table()).stream()
+                .filter(index -> index.name().equals(access.index()))
+                .findFirst()
+                .map(Index::rangeColumns)
+                .orElse(List.of());
+    }
+
+    private Chunker alongIndex(Matching matching, List<Column> columns, boolean isDescending, int pageSize, long rows) {
+        IndexCursor cursor = new IndexCursor(dialect, key, matching.from(), matching.alias(), columns, isDescending);
+        return new IndexChunker(transactions, key, matching, cursor, pageSize, rows);
+    }
+
+    /**
+     * The writer that tests the condition at the least cost.
+     *
+     * @param refusalIfStillMatching see {@link LockingWriter}
+     */
+    public ChunkWriter writer(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
+        return transactions.read(Purpose.CHANGE, open -> chooseWriter(hasKeyList, refusalIfStillMatching));
+    }
+
+    private ChunkWriter chooseWriter(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
+        Matching matching = plan.matching();
+        if (matching == null) {
+            return new StatementWriter(plan, plan.statements());
+        }
+        ConditionAnalysis analysis = matching.analysis();
+        boolean locksFirst = hasKeyList
+                || matching.move() != null
+                || !refusalIfStillMatching.isEmpty()
+                || (matching.hasChildren() && analysis.readsOtherRows())
+                // MySQL refuses a DELETE or UPDATE with a subquery on the same table (error 1093).
+                || (analysis.readsOwnTable() && !(dialect instanceof PostgreSqlDialect))
+                || (matching.isGone() && dialect.mayKeepDeletedRows(connection, key.table()));
+        if (!locksFirst) {
+            return new StatementWriter(plan, plan.statements());
+        }
+        RowSelector selector = new RowSelector(plan, matching, dialect.canLockRows(connection, key.table()));
+        LockingWriter writer = new LockingWriter(dialect, plan, matching, selector, refusalIfStillMatching);
+        return hasKeyList ? new KeyListWriter(transactions, plan, matching, selector, writer) : writer;
+    }
+}

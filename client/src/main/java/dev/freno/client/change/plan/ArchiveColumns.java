@@ -1,0 +1,115 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Sql.ColumnType;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Matches the columns of a table with those of its archive by name, and refuses an archive that would lose values. */
+final class ArchiveColumns {
+    private static final Set<Integer> WHOLE_NUMBERS =
+            Set.of(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT);
+
+    /** More decimal places than any type with a fixed scale has. */
+    private static final int ANY_SCALE = 10_000;
+
+    private ArchiveColumns() {}
+
+    /** The {@code INSERT … SELECT} that copies all columns, without a condition. */
+    static String copyStatement(Connection connection, Dialect dialect, String table, String archive)
+            throws SQLException {
+        List<String> writable = dialect.columns(connection, archive);
+        if (writable.isEmpty()) {
+            throw new IllegalArgumentException("there is no table " + archive + ". Create it like " + table + " first");
+        }
+        // SELECT * fails for an account that may read only some columns, which are all that the catalog shows it.
+        Map<String, ColumnType> types = Sql.resultColumns(connection, table);
+        Map<String, ColumnType> archiveTypes = archiveTypes(connection, dialect, archive);
+        List<String> stored = dialect.columns(connection, table);
+        Set<String> columns = new LinkedHashSet<>(types.keySet());
+        stored.stream()
+                .filter(invisible -> find(dialect, types.keySet(), invisible) == null)
+                .forEach(columns::add);
+
+        List<String> copied = new ArrayList<>();
+        List<String> missing = new ArrayList<>();
+        for (String column : columns) {
+            if (find(dialect, writable, column) != null) {
+                copied.add(column);
+                String target = find(dialect, archiveTypes.keySet(), column);
+                checkPrecision(archive, column, types.get(column), target == null ? null : archiveTypes.get(target));
+            } else if (find(dialect, stored, column) != null) { // a generated column can be computed again
+                missing.add(shown(column));
+            }
+        }
+        if (!missing.isEmpty()) {
+            throw new IllegalArgumentException(archive + " has no column " + String.join(", ", missing) + ", which "
+                    + shown(table) + " has. Add it first: nothing was changed");
+        }
+        String names = String.join(", ", copied);
+        return "INSERT INTO " + dialect.quoted(connection, archive) + " (" + names + ")" + dialect.overriding()
+                + " SELECT " + names + " FROM " + table;
+    }
+
+    /** Empty if the account may insert into the archive, but not read it. */
+    private static Map<String, ColumnType> archiveTypes(Connection connection, Dialect dialect, String archive)
+            throws SQLException {
+        String name = dialect.quoted(connection, archive);
+        return Sql.isAllowed(connection, "SELECT * FROM " + name + " LIMIT 0")
+                ? Sql.resultColumns(connection, name)
+                : Map.of();
+    }
+
+    /** MySQL and MariaDB compare the names of columns without regard to case. */
+    private static @Nullable String find(Dialect dialect, Collection<String> columns, String column) {
+        return columns.stream()
+                .filter(other -> dialect instanceof PostgreSqlDialect
+                        ? shown(other).equals(shown(column))
+                        : other.equalsIgnoreCase(column))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Servers report a text that is too long, but round numbers and times without a word. */
+    private static void checkPrecision(
+            String archive, String column, @Nullable ColumnType source, @Nullable ColumnType target) {
+        if (source != null
+                && target != null
+                && decimalPlaces(target) < decimalPlaces(source)
+                && rounds(source, target)) {
+            throw new IllegalArgumentException("the column " + shown(column) + " of " + archive
+                    + " would round the values that it gets. Give it the type of the original first:"
+                    + " nothing was changed");
+        }
+    }
+
+    private static boolean rounds(ColumnType source, ColumnType target) {
+        return decimalPlaces(source) != Integer.MAX_VALUE && decimalPlaces(target) != Integer.MAX_VALUE;
+    }
+
+    /** How many digits after the point, or after the seconds, a type keeps; the largest int for other types. */
+    private static int decimalPlaces(ColumnType type) {
+        return switch (type.sqlType()) {
+            case Types.DATE -> -1;
+            case Types.TIME, Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE -> type.scale();
+            case Types.DECIMAL, Types.NUMERIC -> type.precision() == 0 ? ANY_SCALE : type.scale();
+            case Types.REAL -> 6;
+            case Types.DOUBLE, Types.FLOAT -> 15;
+            default -> WHOLE_NUMBERS.contains(type.sqlType()) ? 0 : Integer.MAX_VALUE;
+        };
+    }
+
+    private static String shown(String name) {
+        return name.replaceAll("[`\"]", "");
+    }
+}

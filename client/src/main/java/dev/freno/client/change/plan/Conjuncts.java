@@ -1,0 +1,57 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.Template;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Splits a condition at {@code AND} into the parts that must all be true. */
+final class Conjuncts {
+    private Conjuncts() {}
+
+    static List<String> of(Template condition) {
+        return of(condition, 0, condition.tokens.size());
+    }
+
+    /** Splits the tokens from {@code from} up to {@code to}, which is not included. */
+    static List<String> of(Template sql, int from, int to) {
+        if (from >= to) {
+            return List.of();
+        }
+        int group = sql.tokens.get(from).group();
+        List<Integer> ends = new ArrayList<>();
+        int openCases = 0;
+        boolean isInBetween = false;
+        boolean isEnclosed = sql.is(from, "(") && !sql.isKeyword(from + 1, Set.of("SELECT", "WITH", "TABLE", "VALUES"));
+        for (int i = from; i < to; i++) {
+            if (sql.tokens.get(i).group() != group) {
+                continue;
+            }
+            isEnclosed &= i == from || (i == to - 1 && sql.is(i, ")"));
+            openCases +=
+                    sql.isKeyword(i, Set.of("CASE")) ? 1 : sql.isKeyword(i, Set.of("END")) && openCases > 0 ? -1 : 0;
+            if (openCases > 0) {
+                continue;
+            }
+            if (sql.isKeyword(i, Set.of("OR", "XOR")) || (sql.is(i, "|") && !sql.syntax.isPostgres)) {
+                return List.of(sql.text(from, to));
+            }
+            if (sql.isKeyword(i, Set.of("AND")) && !isInBetween) {
+                ends.add(i);
+            } else if (sql.isKeyword(i, Set.of("AND", "BETWEEN"))) {
+                isInBetween = !isInBetween;
+            }
+        }
+        if (ends.isEmpty()) {
+            return isEnclosed ? of(sql, from + 1, to - 1) : List.of(sql.text(from, to));
+        }
+        ends.add(to);
+        List<String> parts = new ArrayList<>();
+        int start = from;
+        for (int end : ends) {
+            parts.addAll(of(sql, start, end));
+            start = end + 1;
+        }
+        return parts;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.Catalog;
+import dev.freno.client.change.sql.Catalog.Event;
+import dev.freno.client.change.sql.Catalog.Routine;
+import dev.freno.client.change.sql.ForeignKey;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a change to one table changes besides, through foreign keys, triggers and the routines that triggers call.
+ *
+ * <p>Confined to a thread.
+ */
+final class SideEffects {
+    /**
+     * A change that follows from the job's statement.
+     *
+     * @param family that of the changed table; null if the table is unknown, as with dynamic SQL in a trigger
+     * @param columns the columns that an update assigns, in lower case; null if they are unknown
+     * @param cause for messages, such as {@code the trigger count_replies}
+     * @param foreignKey the foreign key that causes the change, if it refers to the job's table; null otherwise
+     */
+    record Effect(
+            @Nullable String family,
+            Event event,
+            @Nullable Set<String> columns,
+            String cause,
+            @Nullable ForeignKey foreignKey) {
+
+        boolean isOfTrigger() {
+            return cause.startsWith(TRIGGER);
+        }
+    }
+
+    private static final String TRIGGER = "the trigger ";
+
+    private final Catalog catalog;
+    private final List<Effect> effects = new ArrayList<>();
+
+    /** Changes and routines that have been followed: foreign keys and triggers can form cycles. */
+    private final Set<String> followed = new HashSet<>();
+
+    private SideEffects(Catalog catalog) {
+        this.catalog = catalog;
+    }
+
+    /**
+     * Finds the effects of a statement.
+     *
+     * @param columns those that an {@code UPDATE} assigns, in lower case; null if they are unknown
+     */
+    static List<Effect> of(Catalog catalog, String table, Event event, @Nullable Set<String> columns)
+            throws SQLException {
+        SideEffects search = new SideEffects(catalog);
+        search.follow(table, event, columns, "");
+        return search.effects;
+    }
+
+    /** @param cause the first foreign key or trigger on the way; empty for the job's own statement */
+    private void follow(String table, Event event, @Nullable Set<String> columns, String cause) throws SQLException {
+        if (!followed.add(catalog.family(table) + " " + event + " " + columns)) {
+            return;
+        }
+        for (ForeignKey key : event == Event.INSERT ? List.<ForeignKey>of() : catalog.foreignKeysTo(table)) {
+            ForeignKey.Rule rule = event == Event.DELETE ? key.onDelete() : key.onUpdate();
+            boolean isKeyChanged = event == Event.DELETE
+                    || columns == null
+                    || !Collections.disjoint(columns, SqlWords.names(key.parentColumns()));
+            if (rule != ForeignKey.Rule.RESTRICT && isKeyChanged) {
+                boolean deletes = event == Event.DELETE && rule == ForeignKey.Rule.CASCADE;
+                add(
+                        key.child(),
+                        deletes ? Event.DELETE : Event.UPDATE,
+                        deletes ? null : SqlWords.names(key.columns()),
+                        cause.isEmpty() ? "the foreign key " + key.name() : cause,
+                        cause.isEmpty() ? key : null);
+            }
+        }
+        for (Routine trigger : catalog.triggers(table, event)) {
+            followRoutine(trigger, cause.isEmpty() ? TRIGGER + trigger.name() : cause);
+        }
+    }
+
+    private void add(String table, Event event, @Nullable Set<String> columns, String cause, @Nullable ForeignKey key)
+            throws SQLException {
+        effects.add(new Effect(catalog.family(table), event, columns, cause, key));
+        follow(table, event, columns, cause);
+    }
+
+    private void followRoutine(Routine routine, String cause) throws SQLException {
+        String source = routine.source();
+        if (source == null || SqlWords.executesText(source)) {
+            effects.add(new Effect(null, Event.UPDATE, null, cause, null));
+        }
+        if (source == null || !followed.add(source)) {
+            return;
+        }
+        for (SqlWords.Write write : SqlWords.writes(source)) {
+            for (String table : catalog.tablesNamed(write.table())) {
+                add(table, write.event(), null, cause, null);
+            }
+        }
+        for (Routine called : catalog.routines(SqlWords.calls(source))) {
+            followRoutine(called, cause);
+        }
+    }
+}

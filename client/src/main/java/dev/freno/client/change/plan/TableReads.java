@@ -1,0 +1,132 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.Catalog;
+import dev.freno.client.change.sql.Catalog.Routine;
+import dev.freno.client.change.sql.Template;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables that an expression reads in subqueries, including those behind views and stored functions.
+ *
+ * <p>Not changed after {@link #of} has returned.
+ */
+public final class TableReads {
+    /**
+     * A table that is read.
+     *
+     * @param use where the expression names it; null if a view or function reads it
+     */
+    public record Read(String table, String family, Template.@Nullable Use use) {}
+
+    private final Catalog catalog;
+    private final List<Read> reads = new ArrayList<>();
+    private final List<String> hiddenViews = new ArrayList<>();
+    private final Set<String> followed = new HashSet<>();
+    private String hiddenFunction = "";
+    private boolean usesChance;
+
+    private TableReads(Catalog catalog) {
+        this.catalog = catalog;
+    }
+
+    public static TableReads of(Catalog catalog, Template expression) throws SQLException {
+        TableReads found = new TableReads(catalog);
+        for (Template.Use use : expression.tables()) {
+            // Not a table: the name of a WITH query, or the column in EXTRACT(YEAR FROM created).
+            String table = use.query() < 0 ? "" : catalog.fullName(use.table());
+            if (!table.isEmpty()) {
+                found.add(table, use);
+            }
+        }
+        if (expression.has(Set.of("TABLE"))) {
+            found.addNamedIn(expression.toString());
+        }
+        found.addCalledIn(expression.toString());
+        return found;
+    }
+
+    /** A view that is read, without an expression. */
+    static TableReads ofTable(Catalog catalog, String table) throws SQLException {
+        TableReads found = new TableReads(catalog);
+        found.add(table, null);
+        return found;
+    }
+
+    private void add(String table, Template.@Nullable Use use) throws SQLException {
+        if (!catalog.isView(table)) {
+            reads.add(new Read(table, catalog.family(table), use));
+        } else if (followed.add(table)) {
+            String definition = catalog.viewDefinition(table);
+            if (definition == null) {
+                hiddenViews.add(table);
+            } else {
+                addNamedIn(definition);
+                addCalledIn(definition);
+            }
+        }
+    }
+
+    private void addNamedIn(String sql) throws SQLException {
+        for (String name : SqlWords.reads(sql)) {
+            for (String table : catalog.tablesNamed(name)) {
+                add(table, null);
+            }
+        }
+    }
+
+    private void addCalledIn(String sql) throws SQLException {
+        usesChance |= SqlWords.usesChance(sql);
+        Set<String> calls = SqlWords.calls(sql);
+        calls.removeAll(Set.of("and", "or", "not", "in", "exists", "where", "from", "select", "on", "any"));
+        for (Routine function : catalog.routines(calls)) {
+            String source = function.source();
+            if (function.isPure()) {
+                continue;
+            }
+            if (source == null || SqlWords.executesText(source)) {
+                hiddenFunction = function.name();
+            } else if (followed.add(source)) {
+                addNamedIn(source);
+                addCalledIn(source);
+            }
+        }
+    }
+
+    public List<Read> tables() {
+        return reads;
+    }
+
+    /** The views whose definition the account may not read. They can read any table. */
+    List<String> hiddenViews() {
+        return hiddenViews;
+    }
+
+    /** A function that can read any table, because its body is hidden or uses dynamic SQL; empty if there is none. */
+    String hiddenFunction() {
+        return hiddenFunction;
+    }
+
+    /** Whether {@link #tables} has all tables that are read. */
+    public boolean isComplete() {
+        return hiddenViews.isEmpty() && hiddenFunction.isEmpty();
+    }
+
+    /** Whether a table of this {@link Catalog#family} may be read. */
+    public boolean mayRead(String family) {
+        return !isComplete() || reads.stream().anyMatch(read -> read.family().equals(family));
+    }
+
+    boolean isEmpty() {
+        return reads.isEmpty() && isComplete();
+    }
+
+    /** Whether the expression can have another value each time for the same rows, as with {@code random()}. */
+    boolean usesChance() {
+        return usesChance;
+    }
+}

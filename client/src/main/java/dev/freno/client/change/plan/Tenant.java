@@ -1,0 +1,52 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.Catalog;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Finds out whether the same statement means other rows for another session, as it does under row level security. The
+ * jobs of two tenants then need two checkpoints. Otherwise any role can resume a job that another role has started.
+ */
+public final class Tenant {
+    private static final String POLICIES = """
+            SELECT coalesce(pg_get_expr(polqual, polrelid), 'true') FROM pg_policy JOIN pg_class c ON c.oid = polrelid
+            WHERE (c.oid = to_regclass(?) OR lower(relname) = ANY (string_to_array(?, ',')))
+              AND row_security_active(c.oid)""";
+
+    private static final Pattern ROLE =
+            Pattern.compile("(?i)\\b(current_user|session_user|current_role)\\b|\\buser\\(");
+    private static final Pattern SETTING = Pattern.compile("(?i)\\bcurrent_setting\\s*\\(\\s*'([\\w.]+)'");
+
+    private Tenant() {}
+
+    /** The role and the settings on which the job's rows depend; empty if they depend on none. */
+    public static String of(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
+        ChangePlan.Matching matching = plan.matching();
+        String condition = matching == null ? plan.statements().toString() : matching.where();
+        if (!(dialect instanceof PostgreSqlDialect)) {
+            return ROLE.matcher(condition).find() ? dialect.account(connection) : "";
+        }
+        String words = String.join(",", SqlWords.words(condition));
+        String policies =
+                String.join("\n", Sql.column(connection, POLICIES, plan.key().table(), words));
+        StringBuilder text = new StringBuilder(condition + "\n" + policies);
+        for (Catalog.Routine function : Catalog.of(connection, dialect).routines(SqlWords.calls(policies))) {
+            text.append('\n').append(function.source());
+        }
+        StringBuilder tenant = new StringBuilder(
+                !policies.isEmpty() || ROLE.matcher(condition).find() ? dialect.account(connection) : "");
+        Set<String> settings = new TreeSet<>();
+        SETTING.matcher(text).results().forEach(setting -> settings.add(setting.group(1)));
+        for (String setting : settings) {
+            tenant.append('\n').append(Sql.text(connection, "SELECT current_setting(?, true)", setting));
+        }
+        return tenant.toString();
+    }
+}

@@ -1,0 +1,147 @@
+package dev.freno.client.change.sql;
+
+import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.Sql.Value;
+import dev.freno.client.change.sql.TableKey.Column;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the keys of the rows that match a condition, a page at a time, in the order of an index (keyset pagination).
+ *
+ * <p>Along an index on {@code created}, the page after the row {@code ('2020-05-01', 17)} is read by two queries, each
+ * of which is one range of the index:
+ *
+ * <pre>{@code
+ * … AND created = '2020-05-01' AND id > 17 ORDER BY id LIMIT 50000
+ * … AND created > '2020-05-01' ORDER BY created, id LIMIT (what is left of the page)
+ * }</pre>
+ *
+ * <p>Immutable.
+ */
+public final class IndexCursor {
+    private final Dialect dialect;
+    private final TableKey key;
+    private final String from;
+    private final boolean isDescending;
+
+    /** The columns of the index, followed by those of the key, which make the order unique. */
+    private final List<Column> order = new ArrayList<>();
+
+    /**
+     * Some keys, in the order of the cursor.
+     *
+     * @param last the values by which the last row is sorted, from which the next page continues
+     */
+    public record Page(List<Key> keys, List<@Nullable String> last) {}
+
+    /**
+     * Prepares the queries.
+     *
+     * @param from the table, with its alias if the condition uses one
+     * @param alias in front of its columns, such as {@code o.}; can be empty
+     * @param isDescending only without {@code indexColumns}, which may contain NULL
+     */
+    public IndexCursor(
+            Dialect dialect, TableKey key, String from, String alias, List<Column> indexColumns, boolean isDescending) {
+        this.dialect = dialect;
+        this.key = key.of(alias);
+        this.from = from;
+        this.isDescending = isDescending;
+        indexColumns.forEach(column -> order.add(column.of(alias)));
+        for (Column column : this.key.columns()) {
+            if (order.stream().noneMatch(other -> other.name().equals(column.name()))) {
+                order.add(column);
+            }
+        }
+    }
+
+    /**
+     * Reads up to {@code size} keys. A shorter page is the last one.
+     *
+     * @param after the {@link Page#last} of the page before; empty for the first page
+     */
+    public Page read(Connection connection, Condition condition, List<@Nullable String> after, int size)
+            throws SQLException {
+        List<Key> keys = new ArrayList<>();
+        List<@Nullable String> last = new ArrayList<>();
+        if (after.isEmpty()) {
+            read(connection, condition, 0, size, keys, last);
+        }
+        for (int column = after.size() - 1; column >= 0; column--) {
+            for (Condition range : rangesAfter(after, column)) {
+                if (keys.size() < size) {
+                    read(connection, condition.and(range), column, size - keys.size(), keys, last);
+                }
+            }
+        }
+        return new Page(keys, last);
+    }
+
+    /** The rows that have the same values as a row before this column, and a later value in this column. */
+    private List<Condition> rangesAfter(List<@Nullable String> row, int column) {
+        Condition same = Condition.TRUE;
+        for (int i = 0; i < column; i++) {
+            String value = row.get(i);
+            same = same.and(value == null ? test(i, "IS NULL") : compared(i, "=", value));
+        }
+        String value = row.get(column);
+        if (value == null) {
+            return dialect.sortsNullsFirst() ? List.of(same.and(test(column, "IS NOT NULL"))) : List.of();
+        }
+        Condition later = same.and(compared(column, isDescending ? "<" : ">", value));
+        boolean isOfKey = key.names().contains(order.get(column).name());
+        return dialect.sortsNullsFirst() || isOfKey
+                ? List.of(later)
+                : List.of(later, same.and(test(column, "IS NULL")));
+    }
+
+    private Condition test(int column, String test) {
+        return new Condition(order.get(column).name() + " " + test, List.of());
+    }
+
+    private Condition compared(int column, String sign, String value) {
+        return new Condition(
+                order.get(column).compared(sign),
+                List.of(new Value(order.get(column).sqlType(), value)));
+    }
+
+    private void read(
+            Connection connection,
+            Condition condition,
+            int firstSorted,
+            int limit,
+            List<Key> keys,
+            List<@Nullable String> last)
+            throws SQLException {
+        // Without other names for the results, PostgreSQL would sort by the text that a column is read as.
+        List<Column> selected = new ArrayList<>(key.columns());
+        selected.addAll(order);
+        String results = IntStream.range(0, selected.size())
+                .mapToObj(i -> selected.get(i).read() + " AS freno_" + i)
+                .collect(Collectors.joining(", "));
+        String sorted = TableKey.list(
+                order.subList(firstSorted, order.size()), column -> column.name() + (isDescending ? " DESC" : ""));
+        String select = "SELECT " + results + " FROM " + from + " WHERE " + condition.sql() + " ORDER BY " + sorted
+                + " LIMIT " + limit;
+        try (PreparedStatement statement =
+                        Sql.prepare(connection, select, condition.values().toArray());
+                ResultSet row = statement.executeQuery()) {
+            for (int rows = 1; row.next(); rows++) {
+                keys.add(key.key(row));
+                if (rows == limit) {
+                    for (int i = 0; i < order.size(); i++) {
+                        last.add(order.get(i).value(row, key.columns().size() + i + 1));
+                    }
+                }
+            }
+        }
+    }
+}

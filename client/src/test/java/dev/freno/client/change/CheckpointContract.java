@@ -1,0 +1,151 @@
+package dev.freno.client.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sessions;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Jobs that are stopped, repeated and abandoned. No row may be changed twice, and none may be skipped silently. */
+abstract class CheckpointContract extends BusyDatabase {
+    static final Task INCREMENT = new Task.Update("counters", "n = n + 1", "true");
+
+    private static final String FIRST_300 =
+            "id IN (SELECT id FROM (SELECT id FROM counters ORDER BY id LIMIT 300) oldest)";
+
+    void createCounters() throws SQLException {
+        sql("CREATE TABLE counters (id INT PRIMARY KEY, n INT)", "INSERT INTO counters SELECT n, 0 FROM numbers");
+    }
+
+    /** The last line said that the same command continues. That command changed the first rows a second time. */
+    @Test
+    void update_withoutTheRightToCreateACheckpoint_isRefusedUnlessItIsSafeToRepeat() throws SQLException {
+        createCounters();
+        sql("GRANT SELECT, UPDATE ON counters TO busy_job");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(run(INCREMENT, as(JOB))))
+                .withMessageContainingAll("CREATE TABLE IF NOT EXISTS freno_jobs", "GRANT");
+        assertThat(count("counters WHERE n = 0")).isEqualTo(1_000);
+
+        assertThat(finish(run(new Task.Update("counters", "n = n + 1", "n = 0"), as(JOB)))
+                        .changed())
+                .isEqualTo(1_000);
+        assertThat(finish(run(new Task.Update("counters", "n = id", "true"), as(JOB)))
+                        .changed())
+                .isEqualTo(1_000);
+    }
+
+    /** The job refused to resume, and the new name that it advised changed the first rows twice. */
+    @Test
+    void resume_afterTheTableWasRewritten_continues() throws SQLException {
+        createCounters();
+        firstChunk(run(INCREMENT));
+        sql("CREATE INDEX by_n ON counters (n)", "ALTER TABLE counters ADD note INT");
+        sql(isPostgres() ? "VACUUM FULL counters" : "OPTIMIZE TABLE counters");
+
+        finish(run(INCREMENT));
+
+        assertThat(count("counters WHERE n = 1")).isEqualTo(1_000);
+        assertThat(notices).containsOnlyOnce("Created the table freno_jobs, in which jobs keep their checkpoints.");
+    }
+
+    /** The job skipped the first rows of the new load, and ended with 0. */
+    @Test
+    void resume_afterTruncateAndANewLoad_isRefused() throws SQLException {
+        createCounters();
+        firstChunk(run(INCREMENT));
+        sql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> finish(run(INCREMENT)))
+                .withMessageContainingAll("emptied and loaded again", "another name", "is above (100)");
+    }
+
+    /** After a failed first write, each later try waited for another run that did not exist. */
+    @Test
+    void next_whicheverCommitFails_changesEachRowOnce() throws SQLException {
+        createCounters();
+        sql("DELETE FROM counters WHERE id > 150");
+        for (int failing = 1; failing <= 8; failing++) {
+            ChangeJob job = run(INCREMENT, failingAtCommit((failing + 1) / 2, failing % 2 == 0));
+            int failures = 0;
+            for (Step step = job.next(); !(step instanceof Step.Done done && done.isLast()); step = job.next()) {
+                failures += step instanceof Step.Failed ? 1 : 0;
+                assertThat(failures).isLessThan(2);
+            }
+            job.report();
+
+            assertThat(failures).isOne();
+            assertThat(count("counters WHERE n = " + failing)).isEqualTo(150);
+        }
+    }
+
+    /** Loses the connection at one commit, before or after the server has done it. */
+    private Sessions failingAtCommit(int number, boolean isCommitted) {
+        AtomicInteger commits = new AtomicInteger();
+        return () -> {
+            Connection connection = connect();
+            return (Connection) Proxy.newProxyInstance(
+                    Connection.class.getClassLoader(),
+                    new Class<?>[] {Connection.class},
+                    (proxy, method, arguments) -> {
+                        if (method.getName().equals("commit") && commits.incrementAndGet() == number) {
+                            if (isCommitted) {
+                                connection.commit();
+                            }
+                            connection.close();
+                            throw new SQLException("the connection is lost", "08006");
+                        }
+                        try {
+                            return method.invoke(connection, arguments);
+                        } catch (InvocationTargetException failed) {
+                            throw failed.getCause();
+                        }
+                    });
+        };
+    }
+
+    /** A second run that was typed while the first one worked deleted the next 300 rows. */
+    @Test
+    void secondRun_thatConnectsAfterTheFirstHasEnded_changesNothing() throws SQLException {
+        createCounters();
+        Task task = new Task.Delete("counters", FIRST_300, null);
+        ChangeJob second = run(task);
+        finish(run(task));
+
+        assertThat(second.next())
+                .isInstanceOfSatisfying(
+                        Step.Ready.class, ready -> assertThat(ready.isDone()).isTrue());
+        assertThat(finish(run(task)).changed())
+                .as("a command that is typed afterwards")
+                .isEqualTo(300);
+        assertThat(count("counters")).isEqualTo(400);
+    }
+
+    /** A date from the shell in the condition left another key list each night. */
+    @Test
+    void keyList_ofAnAbandonedJob_isRemovedByAnotherJob() throws SQLException {
+        createCounters();
+        Task abandoned = new Task.Update("counters", "n = n + 1", FIRST_300);
+        firstChunk(run(abandoned));
+        Task purge = new Task.Delete("counters", "id > 900", null);
+        finish(run(purge));
+        assertThat(count("freno_jobs WHERE name LIKE '% keys %'")).isOne();
+        sql("UPDATE freno_jobs SET updated_at = updated_at - INTERVAL '8' DAY");
+
+        finish(run(purge));
+
+        assertThat(count("freno_jobs WHERE name LIKE '% keys %'")).isZero();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> finish(run(abandoned)))
+                .withMessageContaining("for a week");
+    }
+}

@@ -12,7 +12,6 @@ import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A connection over a Unix socket that behaves like a TCP {@link java.net.Socket}: reads have a timeout, and
@@ -57,14 +56,11 @@ final class UnixConnection implements Closeable {
      * @param timeoutMillis 0 to wait without a limit
      */
     int read(ByteBuffer target, int timeoutMillis) throws IOException {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         int count;
         while ((count = channel.read(target)) == 0 && target.hasRemaining()) {
-            long leftNanos = endNanos - System.nanoTime();
-            if (timeoutMillis > 0 && leftNanos <= 0) {
+            if (!await(readable, timeoutMillis) && timeoutMillis > 0) {
                 throw new SocketTimeoutException("Read timed out");
             }
-            await(readable, timeoutMillis == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1);
         }
         return count;
     }
@@ -78,7 +74,8 @@ final class UnixConnection implements Closeable {
         }
     }
 
-    private void await(Selector selector, long timeoutMillis) throws IOException {
+    /** Returns false if the time has run out, and true if the channel is ready, closed, or the thread interrupted. */
+    private boolean await(Selector selector, long timeoutMillis) throws IOException {
         Thread thread = Thread.currentThread();
         if (thread.isVirtual() && thread.isInterrupted()) {
             close(); // as TCP sockets do on virtual threads
@@ -86,7 +83,11 @@ final class UnixConnection implements Closeable {
         }
         boolean wasInterrupted = Thread.interrupted(); // select returns at once while the flag is set
         try {
-            selector.select(_ -> {}, timeoutMillis);
+            // selectNow discards the wakeup of an earlier interrupt, which would look like a timeout.
+            return selector.selectNow(_ -> {}) > 0
+                    || selector.select(_ -> {}, timeoutMillis) > 0
+                    || thread.isInterrupted()
+                    || !channel.isOpen();
         } catch (ClosedSelectorException closed) {
             throw new SocketException("Socket closed", closed);
         } finally {

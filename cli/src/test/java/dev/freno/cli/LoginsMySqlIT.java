@@ -104,6 +104,13 @@ class LoginsMySqlIT {
         }
     }
 
+    /** MySQL also asks some unknown accounts for this method, and the message did not sound like a refusal. */
+    @Test
+    void logIn_withSha256Password_isRefusedWithTheWayOut() {
+        server.execute("create user old identified with sha256_password by 'secret'");
+        assertThat(logins.errorOf(byTcp("old"))).contains("Access denied", "caching_sha2_password works");
+    }
+
     @Test
     void explain_printsGrantsThatWork() throws SQLException {
         server.execute("create user reader", "grant select on shop.t to reader");

@@ -64,9 +64,14 @@ final class MySqlSessions {
         RoutedSocket.addTarget(options, url);
         TlsFiles.of(url).addTo(options);
         String jdbcUrl = "jdbc:mariadb://" + url.server() + "/" + (url.isForMonitoring() ? "" : url.database());
-        Connection connection = url.isTlsOptional()
-                ? openWithTlsIfOffered(url, jdbcUrl, options)
-                : DriverManager.getConnection(jdbcUrl, options);
+        Connection connection;
+        try {
+            connection = url.isTlsOptional()
+                    ? openWithTlsIfOffered(url, jdbcUrl, options)
+                    : DriverManager.getConnection(jdbcUrl, options);
+        } catch (SQLException refused) {
+            throw reworded(refused, url);
+        }
         try {
             Sql.execute(connection, PREPARE_SESSION);
         } catch (SQLException refused) {
@@ -74,6 +79,18 @@ final class MySqlSessions {
             throw refused;
         }
         return connection;
+    }
+
+    /** To hide which accounts exist, MySQL asks an unknown one for a random method, and the driver lacks one of them. */
+    private static SQLException reworded(SQLException refused, DatabaseUrl url) {
+        if (!String.valueOf(refused.getMessage()).contains("'sha256_password'")) {
+            return refused;
+        }
+        return new SQLException(
+                "Access denied for user '" + url.user() + "': the account does not exist, or it uses sha256_password,"
+                        + " which freno does not support (caching_sha2_password works)",
+                "28000",
+                refused);
     }
 
     private static String driverMode(Tls.Mode mode) {

@@ -38,7 +38,17 @@ public final class ReplicaFlag {
             return Optional.empty();
         }
         return Optional.of("Warning: everybody on this machine can see the password in --replica. Put it into "
-                + (kind == Kind.MYSQL ? "the group [" + MySqlDefaults.REPLICA_GROUP + "] of ~/.my.cnf" : "~/.pgpass"));
+                + passwordPlace(kind));
+    }
+
+    /** A sentence, without its full stop, for a replica that has refused the login. */
+    public static String adviseOtherAccount(InstanceKey replica, Kind kind) {
+        return "To use another account there, add --replica USER@" + replica + ", with the password in "
+                + passwordPlace(kind);
+    }
+
+    private static String passwordPlace(Kind kind) {
+        return kind == Kind.MYSQL ? "the group [" + MySqlDefaults.REPLICA_GROUP + "] of ~/.my.cnf" : "~/.pgpass";
     }
 
     private static Map<String, String> account(String value) {

@@ -1,6 +1,7 @@
 package dev.freno.cli.watch;
 
 import dev.freno.cli.login.Database;
+import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.cli.login.Right;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.core.store.InstanceKey;
@@ -150,7 +151,9 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
         return address + " (" + error
                 + (isRefused
                         ? ". Create the account on that replica, and run there: "
-                                + database.grant(source, Right.READ_POSITION)
+                                + database.grant(source, Right.READ_POSITION) + ". "
+                                + ReplicaFlag.adviseOtherAccount(
+                                        address, database.url().kind())
                         : "")
                 + ")";
     }

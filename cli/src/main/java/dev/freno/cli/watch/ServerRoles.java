@@ -2,6 +2,7 @@ package dev.freno.cli.watch;
 
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.login.ReplicaFlag;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.core.store.InstanceKey;
@@ -131,7 +132,13 @@ public final class ServerRoles {
             }
         } catch (SQLException refused) {
             throw new IOException(
-                    "--replica " + replica + ": " + SqlFailure.of(refused).message(), refused);
+                    "--replica " + replica + ": " + SqlFailure.of(refused).message()
+                            + (Database.isLogin(refused)
+                                    ? "\n"
+                                            + ReplicaFlag.adviseOtherAccount(
+                                                    replica, database.url().kind())
+                                    : ""),
+                    refused);
         }
         if (!isReplica) {
             throw new IOException("--replica " + replica + " does not replicate from "

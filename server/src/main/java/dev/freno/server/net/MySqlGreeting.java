@@ -7,9 +7,8 @@ import java.io.SequenceInputStream;
 import java.util.Arrays;
 
 /**
- * The first packet from a MySQL server, read before the driver reads it. {@code mysql} encrypts a session if this packet
- * offers TLS ({@code ssl-mode=PREFERRED}). The driver has no such mode, so freno chooses the driver's mode per
- * connection.
+ * The first packet from a MySQL server, read ahead of the driver. {@code mysql} encrypts a session if this packet
+ * offers TLS ({@code ssl-mode=PREFERRED}). The driver has no such mode, so freno chooses a mode for each connection.
  */
 public final class MySqlGreeting {
     private static final int HEADER_BYTES = 4;

@@ -4,8 +4,9 @@ import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 
 /**
- * Replaces {@code User}, {@code Password} and {@code TLS} of a store, so that a node logs in exactly as the command that
- * started it with {@code --database}. Implementations are thread-safe, and equal if their logins are.
+ * Replaces {@code User}, {@code Password} and {@code TLS} of a store. A node that a command has started with {@code
+ * --database} then logs in exactly as that command does. Implementations are thread-safe, and equal if their logins
+ * are.
  */
 public interface ServerLogins {
     /**

@@ -99,7 +99,7 @@ class LoginsMySqlIT {
             } finally {
                 Sql.execute(
                         administrator,
-                        "SET GLOBAL autocommit = 1, GLOBAL sql_select_limit = DEFAULT, GLOBAL completion_type = DEFAULT");
+                        "SET GLOBAL autocommit = 1, GLOBAL sql_select_limit = DEFAULT, GLOBAL completion_type = 0");
             }
         }
     }

@@ -89,7 +89,7 @@ final class AddressParser {
         return kind == Kind.MYSQL ? withMySqlSocket(address) : address;
     }
 
-    /** Django writes the socket in place of the host, and other frameworks write {@code ?socket=}. */
+    /** Django writes the socket as the host, and other frameworks write {@code ?socket=}. */
     private static DatabaseUrl withMySqlSocket(DatabaseUrl address) {
         String host = address.setting("host");
         if (host.startsWith("/")) {

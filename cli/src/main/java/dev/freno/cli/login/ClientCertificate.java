@@ -128,8 +128,8 @@ final class ClientCertificate extends X509ExtendedKeyManager {
     }
 
     /**
-     * The JDK reads only PKCS #8, but MySQL generates {@code BEGIN RSA PRIVATE KEY}. PKCS #8 is a sequence of a version,
-     * the algorithm, and such a key. The algorithm is the first element of the encoded public key.
+     * The JDK reads only PKCS #8, but MySQL generates {@code BEGIN RSA PRIVATE KEY}. PKCS #8 is a sequence of a
+     * version, the algorithm, and such a key. The algorithm is the first element of the encoded public key.
      */
     private static PKCS8EncodedKeySpec wrapInPkcs8(byte[] key, PublicKey publicKey) {
         byte[] encoded = publicKey.getEncoded();

@@ -53,7 +53,9 @@ public record Database(DatabaseUrl url) implements ServerLogins {
         return connect(url.server());
     }
 
-    /** Opens a session on any server. A server other than the primary gets the account for replicas, if there is one. */
+    /**
+     * Opens a session on any server. A server other than the primary gets the account for replicas, if there is one.
+     */
     public Connection connect(InstanceKey server) throws SQLException {
         return open(url.forServer(server));
     }
@@ -89,7 +91,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
                 isPlain ? null : files.clientKey());
     }
 
-    /** The store with this database's logins in place of its {@code User}, {@code Password} and {@code TLS}. */
+    /** The store with this database's logins instead of its {@code User}, {@code Password} and {@code TLS}. */
     public StoreConfig withLogins(StoreConfig store) {
         return new StoreConfig(
                 store.spec(),

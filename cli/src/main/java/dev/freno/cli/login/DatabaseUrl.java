@@ -213,7 +213,9 @@ public record DatabaseUrl(
         return password.isEmpty() ? this : with("password", password);
     }
 
-    /** The address of the primary, or of another server with the login for replicas. Other servers are reached by TCP. */
+    /**
+     * The address of the primary, or of another server with the login for replicas. Other servers are reached by TCP.
+     */
     DatabaseUrl forServer(InstanceKey server) {
         if (server.equals(server())) {
             return perServer().getFirst();

@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Completes an address as {@code mysql} and {@code mariadb} do: from option files, variables and the default socket. */
+/**
+ * Completes an address as {@code mysql} and {@code mariadb} do: from option files, variables and the default socket.
+ */
 final class MySqlDefaults {
     /** The groups that {@code mariadb} reads. {@code mysql} reads the first two. */
     private static final Set<String> CLIENT_GROUPS =
@@ -111,7 +113,9 @@ final class MySqlDefaults {
         }
     }
 
-    /** MariaDB accepts each unambiguous prefix, such as {@code pass}. Empty for an option that is not about the login. */
+    /**
+     * MariaDB accepts each unambiguous prefix, such as {@code pass}. Empty for an option that is not about the login.
+     */
     private static String fullName(String name) {
         if (LOGIN_OPTIONS.contains(name)) {
             return name;

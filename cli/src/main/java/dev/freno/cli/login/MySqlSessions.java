@@ -36,7 +36,7 @@ final class MySqlSessions {
      * Undoes what would make a job go wrong without an error.
      *
      * <ul>
-     *   <li>The driver turns on {@code IGNORE_SPACE}, with which some column names are taken for functions.
+     *   <li>The driver turns on {@code IGNORE_SPACE}, with which some column names are treated as functions.
      *   <li>With a global {@code autocommit = 0}, MySQL tells the driver that autocommit is on although it is off.
      *   <li>A global {@code sql_select_limit} would cut off lists of keys.
      *   <li>A global {@code completion_type} would make each commit begin a transaction, or end the session.
@@ -81,7 +81,10 @@ final class MySqlSessions {
         return connection;
     }
 
-    /** To hide which accounts exist, MySQL asks an unknown one for a random method, and the driver lacks one of them. */
+    /**
+     * To hide which accounts exist, MySQL asks an unknown account for a random authentication method. The driver lacks
+     * one of these methods, and its message does not sound like a refusal.
+     */
     private static SQLException reworded(SQLException refused, DatabaseUrl url) {
         if (!String.valueOf(refused.getMessage()).contains("'sha256_password'")) {
             return refused;

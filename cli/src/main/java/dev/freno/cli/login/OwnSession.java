@@ -19,9 +19,9 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Sockets for PostgreSQL's driver that give a session the {@code TimeZone} and {@code DateStyle} that {@code psql} gets.
- * The driver puts this machine's values into its startup message, where they would override the settings of the role,
- * the database and the server. These sockets remove the two values from that message.
+ * Sockets for PostgreSQL's driver that give a session the {@code TimeZone} and {@code DateStyle} that {@code psql}
+ * gets. The driver puts this machine's values into its startup message, and they would override the settings of the
+ * role, the database and the server. These sockets remove the two values from that message.
  */
 final class OwnSession {
     private static final Set<String> REMOVED_PARAMETERS = Set.of("DateStyle", "TimeZone");

@@ -11,7 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Completes an address as libpq does: from a service, the {@code PG…} variables, and the files in the home directory. */
+/**
+ * Completes an address as libpq does: from a service, the {@code PG…} variables, and the files in the home directory.
+ */
 final class PostgresDefaults {
     /** The options that have a variable: {@code PG} and the option's name in upper case. */
     private static final List<String> OPTIONS_WITH_VARIABLE = List.of("""

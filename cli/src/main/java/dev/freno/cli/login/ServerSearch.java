@@ -111,7 +111,7 @@ final class ServerSearch {
         }
     }
 
-    /** Names the server behind a socket by its true port, so that it is not taken for a replica on the default port. */
+    /** Names the server behind a socket by its true port, so that it is not mistaken for a replica on the default port. */
     private static @Nullable DatabaseUrl withPort(DatabaseUrl bySocket, @Nullable Listener listener) {
         return listener == null ? null : bySocket.with("port", Integer.toString(listener.port));
     }

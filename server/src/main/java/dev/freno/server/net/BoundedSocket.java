@@ -14,21 +14,22 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket towards a database that bounds each answer: in time as a whole, which a driver's own timeout between two reads does
- * not, and in size.
+ * A socket to a database server that limits the total time and the size of each answer. A driver's own timeout restarts
+ * with each byte, so a server that sends slowly would never hit it.
  */
 public class BoundedSocket extends DatabaseSocket {
     /**
-     * Asked whenever a login has had no answer for the limit: whether to wait as long again. Without it, the login is over then.
+     * Decides whether a login that has timed out waits for another period. If this value is not bound, the login fails
+     * at the first timeout.
      *
-     * <p>A server that is frozen still takes connections. Each that is given up counts as a connection error when the server wakes up, and after
-     * a hundred of these MySQL bars the machine.
+     * <p>A frozen server still accepts TCP connections. When it resumes, it counts each abandoned connection as an
+     * error, and after {@code max_connect_errors} of them MySQL blocks this machine.
      */
     public static final ScopedValue<BooleanSupplier> PATIENCE = ScopedValue.newInstance();
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** More than any login needs: else a server could ask for yet another method for ever. */
+    /** A whole login may take this many time limits. Without a cap, a server could request new methods endlessly. */
     private static final int MAX_LOGIN_LIMITS = 5;
 
     private final Moments moments;
@@ -38,14 +39,14 @@ public class BoundedSocket extends DatabaseSocket {
     private long endNanos;
     private long answerBytes;
     private boolean isLoggedIn;
-    /** Where this one has a place, while it logs in. */
+    /** The queue in which this socket holds a place during its login; null otherwise. */
     private final AtomicReference<@Nullable LoginQueue> queue = new AtomicReference<>();
 
     /**
-     * Not connected yet.
+     * Creates a socket that is not connected yet.
      *
-     * @param limit for each answer
-     * @param maxBytes the largest one
+     * @param limit the time for each answer
+     * @param maxBytes the size of the largest answer
      */
     public BoundedSocket(Moments moments, Duration limit, int maxBytes) {
         this.moments = moments;
@@ -55,8 +56,8 @@ public class BoundedSocket extends DatabaseSocket {
     }
 
     /**
-     * How long a server may work on a statement whose answer has this limit. It ends the statement itself then, and the connection is not lost with
-     * the answer.
+     * The server-side statement timeout for this time limit. It is a little shorter, so the server cancels a slow
+     * statement before the socket times out, and the connection survives.
      */
     public static long statementMillis(Duration limit) {
         return Math.max(1, limit.toMillis() * 9 / 10);
@@ -72,7 +73,7 @@ public class BoundedSocket extends DatabaseSocket {
         answerBytes = 0;
     }
 
-    /** Where there is a {@link LoginQueue}, it waits there, too. */
+    /** Connects, and then waits for a place in the current {@link LoginQueue}, if one is bound. */
     @Override
     public void connect(SocketAddress server, int millis) throws IOException {
         super.connect(server, millis);
@@ -83,7 +84,7 @@ public class BoundedSocket extends DatabaseSocket {
         beginLogin();
     }
 
-    /** The login has come to its end: from now on each answer is bounded for itself. */
+    /** Lifts the cap on the whole login. From now on, only the limit for each answer applies. */
     public void loggedIn() {
         loginEndNanos = Long.MAX_VALUE;
         isLoggedIn = true;
@@ -107,7 +108,7 @@ public class BoundedSocket extends DatabaseSocket {
         super.close();
     }
 
-    /** The driver's own, which starts anew with each byte, has no effect. */
+    /** Ignores the driver's timeout, because this class sets the timeout before each read. */
     @Override
     public void setSoTimeout(int millis) {}
 
@@ -134,7 +135,7 @@ public class BoundedSocket extends DatabaseSocket {
 
             private int readInTime(byte[] bytes, int offset, int length) throws IOException {
                 while (true) {
-                    // After a pause of this process the answer may be there: it is looked for before time is up.
+                    // Read once even if the deadline has passed: this process may have been paused.
                     long leftMillis = (endNanos - moments.now().nanos()) / NANOS_PER_MILLI;
                     BoundedSocket.super.setSoTimeout(Math.clamp(leftMillis, 1, Integer.MAX_VALUE));
                     try {
@@ -162,9 +163,10 @@ public class BoundedSocket extends DatabaseSocket {
     }
 
     /**
-     * Looks at what has just come: a driver would make room for what an answer says that it will have.
+     * Inspects received bytes before the driver gets them. A driver allocates as much memory as a packet's header
+     * announces.
      *
-     * @param count negative for the end
+     * @param count negative at the end of the stream
      */
     protected boolean isTooLarge(byte[] bytes, int offset, int count) throws IOException {
         return false;

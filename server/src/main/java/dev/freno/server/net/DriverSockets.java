@@ -4,9 +4,9 @@ import java.net.InetAddress;
 import java.net.Socket;
 import javax.net.SocketFactory;
 
-/** Gives a driver sockets that are connected already. It knows its factory only by the name of this class. */
+/** Gives a JDBC driver a socket that is already connected. The driver instantiates this class by its name. */
 public class DriverSockets extends SocketFactory {
-    /** The one for the connection that is being made on this thread. */
+    /** The socket for the connection that this thread is opening. */
     public static final ScopedValue<Socket> NEXT = ScopedValue.newInstance();
 
     @Override

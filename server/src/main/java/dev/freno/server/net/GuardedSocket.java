@@ -9,16 +9,16 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket towards a MySQL server. The driver would make room for what a packet says that it will have, so that lengths are read here
- * first, for as long as they can be: under TLS a packet can claim the 16 MiB that the protocol allows, and gets no further. A server
- * that greets with the wish for the password in clear is not talked to.
+ * A socket to a MySQL server that checks packet lengths before the driver allocates memory for them. Under TLS the
+ * lengths are unreadable, and only the protocol's limit of 16 MiB applies. The socket also refuses a server whose
+ * greeting requests the password in clear text.
  */
 final class GuardedSocket extends BoundedSocket {
     private static final int HEADER_BYTES = 4;
-    /** More than any greeting has. */
+    /** Larger than any real greeting. */
     private static final int MAX_GREETING_BYTES = 1024;
 
-    /** The first bytes of a greeting, and of an error that comes instead of one. */
+    /** A greeting begins with the protocol version, and an error packet with {@link #ERROR}. */
     private static final char PROTOCOL = 10;
 
     private static final char ERROR = 0xff;
@@ -68,7 +68,7 @@ final class GuardedSocket extends BoundedSocket {
         return isTooLarge;
     }
 
-    /** Follows the packets: each begins with the length of what it holds, in three bytes, and its number. */
+    /** Tracks packet boundaries. A header has three bytes for the payload's length, and a sequence number. */
     private boolean isTooLarge(byte next) throws IOException {
         if (packetBytes == 0) {
             header |= headerBytes < HEADER_BYTES - 1 ? (next & 0xff) << (8 * headerBytes) : 0;

@@ -18,16 +18,16 @@ import org.mariadb.jdbc.client.tls.MariaDbX509EphemeralTrustingManager;
 import org.mariadb.jdbc.client.util.ClosableLock;
 
 /**
- * How to log in to servers of one account. A server gets no file of this machine, and is not asked for a method that
- * always sends the password in clear unless TLS has proven who it is.
+ * Opens a node's connections to MySQL servers. {@code LOAD DATA LOCAL} is off. With a configured account, methods that
+ * send the password in clear text need TLS with {@code verify-full}.
  *
- * <p>Immutable; thread-safe. Everything blocks, for the limit at most, but for the look-up of a name.
+ * <p>Immutable and thread-safe. Each step blocks for at most the time limit, except for name resolution.
  */
 public final class MySqlLogin {
     /**
-     * What does not tell the password to those who listen. With {@code caching_sha2_password} an impostor can still
-     * learn it: the driver gives it to any server that says that it does not remember the account, encrypted by TLS or
-     * by a key of that server.
+     * The methods that hide the password from an eavesdropper. With {@code caching_sha2_password}, an impostor can
+     * still get it: the driver sends the password, encrypted by TLS or by the server's key, to any server that reports
+     * a cache miss.
      */
     private static final String METHODS = "mysql_native_password,caching_sha2_password,client_ed25519,parsec";
 
@@ -50,18 +50,18 @@ public final class MySqlLogin {
     private final boolean allowsEveryMethod;
 
     /**
-     * Who logs in, and how that is protected.
+     * The account, and the protection of its sessions.
      *
-     * @param schema the one that statements are about
-     * @param collation the session's; empty for the usual one of utf8mb4
+     * @param schema the session's default database
+     * @param collation the session's collation; empty for the default of utf8mb4
      */
     public record Account(String user, Secret password, String schema, String collation, Tls tls) {}
 
     /**
-     * Asks nothing yet.
+     * Does not connect yet.
      *
-     * @param limit for a connect, for the login, and for each answer
-     * @param maxAnswerBytes the largest answer that is taken
+     * @param limit the time for connecting, for the login, and for each answer
+     * @param maxAnswerBytes the size of the largest answer
      * @throws IllegalArgumentException naming the file of the trusted authorities, if it cannot be used
      */
     public MySqlLogin(Account account, Duration limit, int maxAnswerBytes, Moments moments) {
@@ -147,7 +147,7 @@ public final class MySqlLogin {
         }
     }
 
-    /** A server goes on with a statement after its client has gone. MySQL has a limit for selects only. */
+    /** A server keeps executing a statement after its client has disconnected. MySQL can limit only {@code SELECT}. */
     private void limitStatements(MySqlConnection connection) throws SQLException {
         long millis = BoundedSocket.statementMillis(limit);
         try {

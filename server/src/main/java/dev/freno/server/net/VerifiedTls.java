@@ -17,15 +17,15 @@ import org.mariadb.jdbc.export.ExceptionFactory;
 import org.mariadb.jdbc.plugin.TlsSocketPlugin;
 
 /**
- * Trusts the authorities that are configured, and nothing else. The driver's own plugin also takes a certificate that
- * nobody has signed, and looks at the password's proof afterwards: too late where the password itself may be asked for.
- * Found by the driver as a service.
+ * The TLS plugin of a node, which takes its trust and its client certificate from {@link ServerLogin#CURRENT}. The
+ * driver's default plugin would accept a self-signed certificate even if the configuration asks for verification. The
+ * driver finds this class as a service.
  */
 public final class VerifiedTls implements TlsSocketPlugin {
     static final String TYPE = "freno";
 
     /**
-     * Whom connections of this kind trust.
+     * The trust manager for a store's {@code TLS} section.
      *
      * @throws IllegalArgumentException naming the file of the authorities, if it cannot be used
      */

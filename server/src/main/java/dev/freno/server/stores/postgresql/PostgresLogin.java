@@ -34,16 +34,16 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to log in to the servers of one store, and what their errors mean. Immutable; thread-safe. Everything blocks, for
- * the limit at most.
+ * Opens a node's connections to the PostgreSQL servers of one store, and classifies their errors. Immutable and
+ * thread-safe. Each step blocks for at most the time limit.
  */
 final class PostgresLogin {
     private static final int MAX_ANSWER_BYTES = 512 << 10;
     private static final int MAX_DETAIL = 200;
 
     /**
-     * So poolers refuse a login that brings settings of the session. They must not get them later either: a {@code set}
-     * would stay on the server's connection, and end statements of others.
+     * The SQL states with which poolers refuse startup parameters. freno does not {@code SET} the timeout later either:
+     * it would stay on the pooled connection, and cancel the statements of other clients.
      */
     private static final Set<String> POOLER_STATES = Set.of("08P01", "0A000");
 
@@ -124,7 +124,7 @@ final class PostgresLogin {
         return tls != Tls.Mode.DISABLED && "28000".equals(refused.getSQLState());
     }
 
-    /** Knows by the first byte whether it is PostgreSQL that answers. */
+    /** Checks the first byte that it receives, to recognise a program that is not PostgreSQL. */
     private static final class AnswerSocket extends BoundedSocket {
         private final String first;
         private boolean isKnown;
@@ -252,7 +252,7 @@ final class PostgresLogin {
         };
     }
 
-    /** By the server's own words: it has one state for all that its {@code pg_hba.conf} does not allow. */
+    /** Reads the cause from the message, because all refusals by {@code pg_hba.conf} have the same SQL state. */
     private static Cause cause(String state, String detail) {
         return switch (state) {
             case "3D000" -> Cause.NO_SUCH_DATABASE;

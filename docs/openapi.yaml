@@ -934,7 +934,7 @@ components:
         Why: {enum: [IGNORED, SKIPPED, HTTP_CHECK_404, PRIMARY, ABANDONED, JOINING], description: Why not}
         Awaits: {enum: [FIRST_HTTP_CHECK, PRIMARY, FIRST_READING, GRACE], description: What a joining host waits for}
         Value: {type: number}
-        Failure: {enum: [CONNECT, TIMEOUT, AUTH, LOGIN_METHOD, BARRED, QUERY, PARSE, NO_DATA, NOT_A_REPLICA, REPLICATION_BROKEN, PRIMARY_UNKNOWN, STALE], description: Why it has no usable value}
+        Failure: {enum: [CONNECT, TIMEOUT, AUTH, LOGIN_METHOD, BARRED, QUERY, PARSE, NO_DATA, NOT_A_REPLICA, NOT_CAUGHT_UP, REPLICATION_BROKEN, PRIMARY_UNKNOWN, PRIMARY_UNCLEAR, STALE], description: Why it has no usable value}
         Message: {type: string, description: The same in words}
         AgeMillis: {type: integer, description: Since its query was sent or the failed attempt began}
         Detail: {type: string, description: 'Why, in the words of the server or of freno, where there is more to say'}

@@ -1,5 +1,6 @@
 package dev.freno.core.position;
 
+import dev.freno.core.reading.Cause;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,24 @@ public interface Position {
      */
     default @Nullable String gap(Position other) {
         return null;
+    }
+
+    /** Returns the cause of a {@link #gap}, if it has a known remedy; null otherwise. */
+    default @Nullable Cause gapCause() {
+        return null;
+    }
+
+    /** Returns whether a replica at this position has skipped transactions without logging them for its own replicas. */
+    default boolean omitsTransactions() {
+        return false;
+    }
+
+    /**
+     * Returns this position together with the transactions that a relay has {@linkplain #omitsTransactions omitted},
+     * provided that this position contains everything that the relay has logged. Otherwise returns this position.
+     */
+    default Position withOmittedBy(Position relay) {
+        return this;
     }
 
     /**

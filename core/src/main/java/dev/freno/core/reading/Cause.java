@@ -44,8 +44,8 @@ public enum Cause {
             "When its work is done, run `set global offline_mode = off`."),
     APPLIER_STOPPED(
             "The replica has stopped to receive or to apply changes, so that it falls further behind.",
-            "`show replica status` on the replica has the error. After a fix, run `start replica`. Until then, jobs can go on without it:"
-                    + " `freno skip-host`."),
+            "`show replica status` on the replica has the error. After a fix, run `start replica`, unless the server"
+                    + " has been promoted. Until then, jobs can go on without it: `freno skip-host`."),
     SAME_ID(
             "The replica has the `server_uuid` or `server_id` of another server, as copied disks have.",
             "Delete `auto.cnf` in its data directory, or give it a `server_id` of its own. Then restart it."),
@@ -72,10 +72,22 @@ public enum Cause {
     REPLAY_WAITS(
             "A query on the standby holds up its replay.",
             "End it with `select pg_terminate_backend(PID)`, or wait for it."),
-    REPLACED(
-            "Another server has taken over from this one, which does not follow it.",
-            "Set it up as a replica of the new primary, or remove it from the configuration. Until then, jobs can go on"
+    OLD_TIMELINE(
+            "The standby is on an older timeline than its primary, as after a failover or a point-in-time recovery.",
+            "If this lasts longer than some seconds, see the standby's log. A standby that has passed the point at which"
+                    + " the timelines forked needs `pg_rewind` or a new `pg_basebackup`. Until then, jobs can go on"
                     + " without it: `freno skip-host`."),
+    REPLACED(
+            "The server does not replicate from the primary, like an old primary after a failover, or a replica during a restore.",
+            "Until it is a replica again, jobs can go on without it: `freno skip-host`. But if your applications write to"
+                    + " this server, skip the other one."),
+    TWO_POSSIBLE_PRIMARIES(
+            "Either of the two servers that the text names may be the primary.",
+            "Find out which one your applications write to, and leave the other one out with `freno skip-host`. If"
+                    + " checks are still refused, or if this is to stay, set `Primary` to the right one."),
+    PRIMARY_CHANGED(
+            "The replica has just got another primary, or has just started to replicate.",
+            "Wait some seconds, until freno has measured its lag again."),
     ELSEWHERE(
             "The address by which a replica knows its primary leads freno to another server.",
             "Set `Primary` to the address at which freno reaches the primary."),

@@ -26,6 +26,8 @@ public enum FailureKind {
     REPLICATION_BROKEN("replication is not running"),
     /** Whom the server follows cannot be asked, so that nobody can tell how far behind it is. */
     PRIMARY_UNKNOWN("its primary cannot be asked"),
+    /** Either of two servers may be the primary, and the lag depends on which one it is. */
+    PRIMARY_UNCLEAR("its primary is unclear"),
     /** The last value is older than the metric's freshness deadline. */
     STALE("stale");
 

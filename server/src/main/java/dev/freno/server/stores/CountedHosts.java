@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Which hosts each metric of a store has, and whether each of them counts: those that the store lists, its primary, and
@@ -154,11 +155,11 @@ final class CountedHosts {
         return all;
     }
 
-    /** The listed servers that an operator leaves out now. */
+    /** Returns the servers that an operator has skipped, among the listed ones and their replication sources. */
     Set<InstanceKey> skipped(Moment now) {
         String store = config.spec().key().name();
         return rules.skipsHosts()
-                ? listed.stream()
+                ? Stream.concat(listed.stream(), roles.get().followed().stream())
                         .filter(host -> rules.isSkipped(host, store, now.epochMillis()))
                         .collect(Collectors.toUnmodifiableSet())
                 : Set.of();

@@ -187,7 +187,7 @@ class FailoverTest extends ThreeServers {
         one.follows(primary);
         store.pass(Duration.ofMillis(1_500));
         refusesFor(Duration.ofSeconds(5));
-        assertThat(((Aggregate.Failed) lag()).failure().cause()).isEqualTo(Cause.REPLACED);
+        assertThat(((Aggregate.Failed) lag()).failure().cause()).isEqualTo(Cause.TWO_POSSIBLE_PRIMARIES);
         assertThat(report().hosts().getFirst().get(1).reading())
                 .as("what it said as a replica is of no interest")
                 .isNull();
@@ -213,6 +213,7 @@ class FailoverTest extends ThreeServers {
     void failover_whileTheNewPrimaryTakesNoWrites_leavesTheOldOneBehind() {
         for (int millis = 0; millis < 1_000; millis += 83) {
             restart();
+            one.isReadOnly = false;
             long[] written = {0};
             primary.position = one.position = two.position = gtids("id1:1-18");
             store.lists(primary, one, two).pass(Duration.ofSeconds(3));
@@ -373,6 +374,7 @@ class FailoverTest extends ThreeServers {
     void lag_behindTheOldPrimary_whenTheNewOneHasWrittenUnseen_isNotKnown() {
         primary.position = one.position = two.position = gtids("id1:1-18");
         store.lists(primary, one, two).pass(Duration.ofSeconds(3));
+        store.now += Duration.ofSeconds(5).toNanos();
         one.position = gtids("id1:1-18,id2:1-3");
         one.isReadOnly = true;
         one.sources = List.of(new Source(primary.address, primary.id, true, false));

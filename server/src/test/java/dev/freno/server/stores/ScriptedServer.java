@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A server that says what the test has it say. */
 class ScriptedServer {
+    private static final Note SHUTDOWN = Note.of("Server shutdown in progress");
+
     final InstanceKey address;
     String id;
     /** Where it says that it runs. */
@@ -39,6 +41,12 @@ class ScriptedServer {
 
     /** How many servers it says that it feeds. */
     int standbys;
+
+    /** The position of its binary log, if that differs from {@link #position}. */
+    @Nullable Position logged;
+
+    /** Whether it answers probes with errors, as MySQL does while it shuts down. */
+    boolean answersWithErrors;
 
     boolean isReadOnly;
     /** Whether it is to be asked for its lag, whatever its position. */
@@ -134,6 +142,9 @@ class ScriptedServer {
             @Override
             public ServerState look() throws ServerException {
                 answers("look");
+                if (answersWithErrors) {
+                    return ServerState.refusing(id, FailureKind.QUERY, SHUTDOWN).on(machine);
+                }
                 if (hidesSources != null) {
                     return ServerState.refusing(id, hidesSources, Note.of(hidesSources.text()));
                 }
@@ -157,7 +168,9 @@ class ScriptedServer {
             @Override
             public LatestWrite written() throws ServerException {
                 answers("written");
-                LatestWrite answer = new LatestWrite(position, isReadOnly);
+                LatestWrite answer = answersWithErrors
+                        ? LatestWrite.failed(SHUTDOWN)
+                        : new LatestWrite(logged == null ? position : logged, isReadOnly);
                 answered();
                 return answer;
             }

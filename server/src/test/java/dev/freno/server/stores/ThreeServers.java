@@ -1,6 +1,6 @@
 package dev.freno.server.stores;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.FailureKind;
@@ -69,7 +69,9 @@ abstract class ThreeServers {
     void refusesFor(Duration time) {
         for (int i = 0; i < time.toMillis(); i++) {
             store.tick();
-            assertThat(store.allows()).as("%s ms later", i).isFalse();
+            if (store.allows()) {
+                fail("a write is allowed %s ms later: %s, %s", i, store.store.roles(), store.live.hosts(0));
+            }
         }
     }
 

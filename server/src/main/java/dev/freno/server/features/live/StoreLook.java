@@ -296,6 +296,7 @@ public final class StoreLook {
             case NOT_A_REPLICA -> "is not a replica";
             case REPLICATION_BROKEN -> "does not replicate";
             case PRIMARY_UNKNOWN -> "has a primary that cannot be asked";
+            case PRIMARY_UNCLEAR -> "has two possible primaries";
             case STALE -> "has no fresh value";
         };
     }

@@ -89,7 +89,8 @@ public record Advice(String cause, String remedy) {
             case NO_HOSTS ->
                 new Advice(
                         "The store has no servers: its source lists none or has not answered for an hour, or all are left out.",
-                        "`freno status` has the reason, and `freno throttled` lists skipped servers.");
+                        "`freno status` has the reason, and `freno throttled` lists skipped servers. To let jobs write while all"
+                                + " replicas are skipped, list the primary, too.");
             case PROBE_FAILED ->
                 new Advice(
                         "A server has no value. The rest of the message has the reason.",
@@ -151,11 +152,12 @@ public record Advice(String cause, String remedy) {
                 new Advice(
                         "The replication has stopped, or the server does not get what the primary writes. The text in parentheses has"
                                 + " the reason.",
-                        "`show replica status` on the server has the error, or its log.");
+                        "The log of the server has the error. On MySQL and MariaDB, `show replica status` has it, too.");
             case PRIMARY_UNKNOWN ->
                 new Advice(
                         "freno cannot ask the server that this one replicates from, or several servers report that they lead.",
                         "Create freno's account there. If freno cannot reach its address, set `Primary` (MySQL and MariaDB).");
+            case PRIMARY_UNCLEAR -> of(Cause.TWO_POSSIBLE_PRIMARIES);
             case STALE ->
                 new Advice(
                         "The last value is too old: the server answers slowly, or the machine of freno is overloaded.",

@@ -186,13 +186,19 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                 .filter(store -> {
                     StoreReport report = node.reports().apply(store);
                     return report != null
-                            && report.hosts().stream()
-                                    .flatMap(List::stream)
-                                    .anyMatch(host -> rule.isSkipped(host.host(), store.name(), 0));
+                            && serversOf(report).stream().anyMatch(host -> rule.isSkipped(host, store.name(), 0));
                 })
                 .map(StoreKey::toString)
                 .sorted()
                 .toList());
+    }
+
+    /** Returns the hosts of a store and their replication sources: {@code skip-host} applies to both. */
+    private static List<InstanceKey> serversOf(StoreReport report) {
+        return Stream.concat(
+                        report.hosts().stream().flatMap(List::stream).map(HostReading::host),
+                        report.replicationSources().stream())
+                .toList();
     }
 
     private String stillSkipped(RuleCommand.RecoverHost command) {
@@ -253,9 +259,7 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
         for (LiveStore store : node.stores().all()) {
             StoreReport report = node.reports().apply(store.key());
             if (report != null) {
-                for (HostReading reading :
-                        report.hosts().stream().flatMap(List::stream).toList()) {
-                    InstanceKey known = reading.host();
+                for (InstanceKey known : serversOf(report)) {
                     for (String name : List.of(known.host(), known.toString())) {
                         String inStore =
                                 name + SkippedHost.STORE_SIGN + store.key().name();

@@ -22,6 +22,7 @@ import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.Checker.Explained;
 import dev.freno.server.stores.report.StoreNote;
 import dev.freno.server.stores.report.StoreReport;
+import dev.freno.server.stores.topology.Diagnosis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -159,6 +160,13 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
                     hosts(
                             metrics.get(i),
                             store.hosts(metrics.get(i), explained.evidence().now())));
+        }
+        Diagnosis diagnosis = store.diagnosis();
+        if (diagnosis != null) {
+            step(
+                    json,
+                    "situation",
+                    "The situation is '" + diagnosis.situation().title() + "': " + diagnosis.detail() + ".");
         }
         store.notes().forEach(note -> step(json, note.name(), note.text()));
         if (store.dormant()) {

@@ -283,7 +283,9 @@ public final class LiveStore {
                 Set.of(),
                 failingSinceNanos,
                 refusal,
-                unwatched);
+                unwatched,
+                null,
+                Set.of());
     }
 
     private void publish() {

@@ -42,8 +42,14 @@ public final class LagByPosition {
     /** For a server and its primary. */
     private final Map<List<InstanceKey>, AheadOfSource> leads = new HashMap<>();
 
-    /** What a server had that its primary had not written yet, as far as was known. */
-    private record AheadOfSource(Position applied, long sinceNanos) {}
+    /**
+     * A position of a replica that may contain transactions which its primary had not reported yet. That is normal for
+     * a moment, because the primary's last sample is older than the replica's position.
+     *
+     * @param wasEverCovered whether the primary has ever reported all that the replica had from it. Until then, the
+     *     replica's position may date from before a reset of the primary's binary log
+     */
+    private record AheadOfSource(Position applied, long sinceNanos, boolean wasEverCovered) {}
 
     /**
      * A server that had all that its primary has written since. That is impossible: the primary has begun to count
@@ -211,16 +217,22 @@ public final class LagByPosition {
                 .isImpossible(clock);
     }
 
-    /** For how long a primary has been known to lack what the server had got from it; 0 if it does not. */
+    /** Returns for how long a primary has been known to lack transactions that the replica got from it; 0 for none. */
     private long aheadNanos(
             Replica replica, InstanceKey primary, Position applied, PositionClock clock, long nowNanos) {
         String id = replica.roles().primaries().getOrDefault(primary, "");
-        AheadOfSource lead = leads.compute(
-                List.of(replica.server(), primary),
-                (pair, before) -> before != null && before.applied.isAheadOf(clock.newest(), id)
-                        ? before
-                        : new AheadOfSource(applied, nowNanos));
-        return lead.applied.isAheadOf(clock.newest(), id) ? Math.max(0, clock.newestNanos() - lead.sinceNanos) : 0;
+        List<InstanceKey> pair = List.of(replica.server(), primary);
+        AheadOfSource before = leads.get(pair);
+        // The earlier position counts only while the replica is still ahead: its GTIDs may have been reset, too.
+        if (!applied.isAheadOf(clock.newest(), id)) {
+            leads.put(pair, new AheadOfSource(applied, nowNanos, true));
+            return 0;
+        }
+        AheadOfSource ahead = before != null && before.applied.isAheadOf(clock.newest(), id)
+                ? before
+                : new AheadOfSource(applied, nowNanos, before != null);
+        leads.put(pair, ahead);
+        return Math.max(ahead.wasEverCovered ? 0 : 1, clock.newestNanos() - ahead.sinceNanos);
     }
 
     private boolean isNumberedLikeAnother(InstanceKey primary, PositionClock clock, Set<InstanceKey> primaries) {
@@ -253,7 +265,8 @@ public final class LagByPosition {
             String gap = applied.gap(clock.newest());
             return gap == null
                     ? replica.failure(FailureKind.PRIMARY_UNKNOWN, "its primary " + primary + " does not count bytes")
-                    : replica.failure(FailureKind.REPLICATION_BROKEN, gap);
+                    : new Failure(
+                            FailureKind.REPLICATION_BROKEN, new Note(gap, applied.gapCause()), replica.askedNanos());
         }
         double seconds = backlogs.computeIfAbsent(replica.server(), first -> new Backlog())
                 .seconds(applied, bytes, replica.askedNanos());
@@ -277,7 +290,7 @@ public final class LagByPosition {
         Note note = silence == null ? replica.state().note() : silence.why();
         String gap = note == null && seconds > present.threshold() ? clock.gap(applied) : null;
         if (gap != null) {
-            note = Note.of(gap);
+            note = new Note(gap, applied.gapCause());
         }
         if (completeUntil.isEmpty()) {
             note = Note.all(Note.of("at least; freno has not known its primary for longer"), note);

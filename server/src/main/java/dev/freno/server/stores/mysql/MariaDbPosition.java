@@ -2,6 +2,7 @@ package dev.freno.server.stores.mysql;
 
 import dev.freno.core.position.Position;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param writer the number of a primary that also replicates: the last transaction in its log may be one of the replica
  *     that is compared with it, and proves nothing of what it wrote itself. Empty for all other servers
  * @param isFiltered whether a replica leaves out tables: then it does not log all that it was sent
+ * @param binlog the binary log of such a replica if it has {@code log_slave_updates}, which is all that its own replicas
+ *     receive; null for all other servers
  */
 public record MariaDbPosition(
         Map<String, String> last,
@@ -26,7 +29,8 @@ public record MariaDbPosition(
         boolean isByFile,
         Domains unsent,
         String writer,
-        boolean isFiltered)
+        boolean isFiltered,
+        @Nullable MariaDbPosition binlog)
         implements Position {
     /**
      * Reads transactions such as {@code 0-1-100}: domain, server, number.
@@ -62,22 +66,50 @@ public record MariaDbPosition(
                 numbers.merge(server, Long.parseLong(parts[2]), merge);
             }
         }
-        return new MariaDbPosition(Map.copyOf(last), Map.copyOf(numbers), isByFile, Domains.NONE, "", false);
+        return new MariaDbPosition(Map.copyOf(last), Map.copyOf(numbers), isByFile, Domains.NONE, "", false, null);
     }
 
     /** The same position of a server that never gets these domains. */
     MariaDbPosition lacking(Domains domains) {
-        return new MariaDbPosition(last, numbers, isByFile, domains, writer, isFiltered);
+        return new MariaDbPosition(last, numbers, isByFile, domains, writer, isFiltered, binlog);
     }
 
     /** The same position of a replica that leaves out tables, or does not. */
     MariaDbPosition filtered(boolean leavesOutTables) {
-        return new MariaDbPosition(last, numbers, isByFile, unsent, writer, leavesOutTables);
+        return new MariaDbPosition(last, numbers, isByFile, unsent, writer, leavesOutTables, binlog);
+    }
+
+    /**
+     * Returns the same position of a relay that filters tables.
+     *
+     * @param binlogState its {@code gtid_binlog_state}, in which the last transaction of each domain comes last
+     */
+    public MariaDbPosition relaying(String binlogState) {
+        String lastFirst = String.join(",", List.of(binlogState.split(",", -1)).reversed());
+        return new MariaDbPosition(last, numbers, isByFile, unsent, writer, isFiltered, of(lastFirst, isByFile));
+    }
+
+    @Override
+    public boolean omitsTransactions() {
+        return binlog != null;
+    }
+
+    @Override
+    public Position withOmittedBy(Position relay) {
+        if (!(relay instanceof MariaDbPosition relayed) || relayed.binlog == null || !covers(relayed.binlog)) {
+            return this;
+        }
+        Map<String, String> allLast = new HashMap<>(last);
+        relayed.last.forEach(allLast::putIfAbsent);
+        Map<String, Long> allNumbers = new HashMap<>(numbers);
+        relayed.numbers.forEach((counted, number) -> allNumbers.merge(counted, number, Math::max));
+        return new MariaDbPosition(
+                Map.copyOf(allLast), Map.copyOf(allNumbers), isByFile, unsent, writer, isFiltered, binlog);
     }
 
     /** The same position of a primary that also replicates. */
     MariaDbPosition by(String server) {
-        return new MariaDbPosition(last, numbers, isByFile, unsent, server, isFiltered);
+        return new MariaDbPosition(last, numbers, isByFile, unsent, server, isFiltered, binlog);
     }
 
     /** Whoever has the last transaction of a domain has all that came before it there. */
@@ -133,7 +165,8 @@ public record MariaDbPosition(
                 itsNumbers.put(counted, number);
             }
         });
-        return new MariaDbPosition(Map.copyOf(itsLast), Map.copyOf(itsNumbers), isByFile, unsent, writer, isFiltered);
+        return new MariaDbPosition(
+                Map.copyOf(itsLast), Map.copyOf(itsNumbers), isByFile, unsent, writer, isFiltered, null);
     }
 
     @Override

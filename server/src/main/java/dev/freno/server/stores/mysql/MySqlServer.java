@@ -91,7 +91,7 @@ final class MySqlServer extends SqlSession {
 
     @Override
     public LatestWrite written() throws ServerException {
-        return answered(() -> dialect.ask(replication::latestWrite), failure -> new LatestWrite(null, false));
+        return answered(() -> dialect.ask(replication::latestWrite), failure -> LatestWrite.failed(failure.why()));
     }
 
     @Override

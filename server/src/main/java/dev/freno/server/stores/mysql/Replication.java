@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ final class Replication {
 
     private static final String GTID_MODE = "select @@global.gtid_mode";
     private static final String EXECUTED = "select @@global.gtid_executed";
+    private static final String LOGS_REPLICATED = "select @@log_bin and @@log_slave_updates";
     private static final String MARIADB_APPLIED = "select concat(@@gtid_slave_pos, ';', @@gtid_binlog_state)";
     private static final String MARIADB_LOGGED =
             "select if(@@log_slave_updates, concat(@@gtid_slave_pos, ';', @@gtid_binlog_state), null)";
@@ -197,14 +199,16 @@ final class Replication {
                 MariaDbPosition.of(text.substring(text.indexOf(';') + 1), isByFile),
                 moments.now().nanos());
         boolean isFiltered = !status.filters().isEmpty();
-        positionAlone = () -> {
-            String latest = connection.query(sql).firstText(0);
-            return ((MariaDbPosition) positions.parse(latest, isByFile, parser))
+        boolean isFilteredRelay = isFiltered
+                && !ServerDialect.isOff(connection.query(LOGS_REPLICATED).firstText(0));
+        Function<String, Position> toPosition = gtids -> {
+            MariaDbPosition position = ((MariaDbPosition) positions.parse(gtids, isByFile, parser))
                     .lacking(lacking)
                     .filtered(isFiltered);
+            return isFilteredRelay ? position.relaying(gtids.substring(gtids.indexOf(';') + 1)) : position;
         };
-        return new ServerState(
-                id, status.sources(), applied.lacking(lacking).filtered(isFiltered), false, status.note());
+        positionAlone = () -> toPosition.apply(connection.query(sql).firstText(0));
+        return new ServerState(id, status.sources(), toPosition.apply(text), false, status.note());
     }
 
     private ServerState mySqlReplica(String id, ReplicationStatus status) throws SQLException {

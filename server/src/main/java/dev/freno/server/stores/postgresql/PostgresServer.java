@@ -130,7 +130,7 @@ final class PostgresServer extends SqlSession {
     public LatestWrite written() throws ServerException {
         return answered(
                 () -> Objects.requireNonNullElse(place.state().written(), new LatestWrite(null, true)),
-                failure -> new LatestWrite(null, false));
+                failure -> LatestWrite.failed(failure.why()));
     }
 
     @Override

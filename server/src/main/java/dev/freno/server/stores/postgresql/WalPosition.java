@@ -1,6 +1,7 @@
 package dev.freno.server.stores.postgresql;
 
 import dev.freno.core.position.Position;
+import dev.freno.core.reading.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,11 @@ public record WalPosition(String cluster, long timeline, long lsn) implements Po
         return other instanceof WalPosition primary && isComparableWith(primary) && timeline >= primary.timeline
                 ? Math.max(0, primary.lsn - lsn)
                 : Double.NaN;
+    }
+
+    @Override
+    public Cause gapCause() {
+        return Cause.OLD_TIMELINE;
     }
 
     @Override

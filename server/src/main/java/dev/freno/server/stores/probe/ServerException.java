@@ -65,6 +65,10 @@ public final class ServerException extends Exception {
         return isSilence;
     }
 
+    public Note why() {
+        return why;
+    }
+
     public String detail() {
         return why.text();
     }

@@ -17,6 +17,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.server.sources.StoreInventory.InventoryState;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.Refusal;
+import dev.freno.server.stores.topology.Diagnosis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * @param failingSinceNanos for each metric the hosts that give no value, and since when, monotonic nanoseconds
  * @param refusal since when it refuses writes, or a store that it requires does
  * @param unwatched which primary feeds servers that the store does not list, as a sentence; null for none
+ * @param diagnosis the replication situation; null if no metric of the store depends on the roles of its servers
+ * @param replicationSources the servers that the hosts replicate from, which the store need not list
  */
 public record StoreReport(
         StoreState state,
@@ -45,7 +48,9 @@ public record StoreReport(
         Set<StoreKey> unhealthyElsewhere,
         List<Map<InstanceKey, Long>> failingSinceNanos,
         Refusal refusal,
-        @Nullable String unwatched) {
+        @Nullable String unwatched,
+        @Nullable Diagnosis diagnosis,
+        Set<InstanceKey> replicationSources) {
     private static final long NEVER_STALE = Long.MAX_VALUE / 2;
 
     public StoreReport {
@@ -64,7 +69,36 @@ public record StoreReport(
             InventoryState inventory,
             List<StoreNote> notes,
             Map<StoreKey, StoreState> required) {
-        this(state, hosts, dormant, inventory, notes, required, Set.of(), List.of(), Refusal.NONE, null);
+        this(
+                state,
+                hosts,
+                dormant,
+                inventory,
+                notes,
+                required,
+                Set.of(),
+                List.of(),
+                Refusal.NONE,
+                null,
+                null,
+                Set.of());
+    }
+
+    /** Returns this report with the replication situation of the store. */
+    public StoreReport withTopology(@Nullable Diagnosis situation, Set<InstanceKey> sources) {
+        return new StoreReport(
+                state,
+                hosts,
+                dormant,
+                inventory,
+                notes,
+                required,
+                unhealthyElsewhere,
+                failingSinceNanos,
+                refusal,
+                unwatched,
+                situation,
+                sources);
     }
 
     public StoreReport with(List<StoreNote> latest) {
@@ -78,7 +112,9 @@ public record StoreReport(
                 unhealthyElsewhere,
                 failingSinceNanos,
                 refusal,
-                unwatched);
+                unwatched,
+                diagnosis,
+                replicationSources);
     }
 
     /**
@@ -97,7 +133,9 @@ public record StoreReport(
                 unhealthy,
                 failingSinceNanos,
                 refusal.or(theirs),
-                unwatched);
+                unwatched,
+                diagnosis,
+                replicationSources);
     }
 
     /** The same, but the values of a dormant store never turn stale: they are old only because no client asks. */
@@ -128,7 +166,9 @@ public record StoreReport(
                 unhealthyElsewhere,
                 failingSinceNanos,
                 refusal,
-                unwatched);
+                unwatched,
+                diagnosis,
+                replicationSources);
     }
 
     /** What a check would find now, without leadership and rules. */

@@ -1,6 +1,7 @@
 package dev.freno.server.stores.topology;
 
 import dev.freno.core.position.Position;
+import dev.freno.core.reading.Note;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +10,23 @@ import org.jspecify.annotations.Nullable;
  * @param position the executed GTID set, binlog coordinates or LSN; null if the server has no binary log
  * @param readOnly whether the server refuses writes at present
  * @param lackingNanos the position may lack transactions that were committed within this time before the probe
+ * @param error the error with which the server answered, in which case the other fields mean nothing; null for none
  */
-public record LatestWrite(@Nullable Position position, boolean readOnly, long lackingNanos) {
+public record LatestWrite(
+        @Nullable Position position,
+        boolean readOnly,
+        long lackingNanos,
+        @Nullable Note error) {
+    public LatestWrite(@Nullable Position position, boolean readOnly, long lackingNanos) {
+        this(position, readOnly, lackingNanos, null);
+    }
+
     public LatestWrite(@Nullable Position position, boolean readOnly) {
         this(position, readOnly, 0);
+    }
+
+    /** Returns the result of a probe that the server answered with an error, for example during its shutdown. */
+    public static LatestWrite failed(Note error) {
+        return new LatestWrite(null, false, 0, error);
     }
 }

@@ -6,6 +6,7 @@ import dev.freno.server.stores.topology.ServerState.Source;
 import dev.freno.server.stores.topology.ServerState.View;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -104,7 +105,11 @@ public record Roles(
                 .filter(primary -> !readOnly.contains(primary))
                 .collect(Collectors.toUnmodifiableSet());
         InstanceKey locked = writers.isEmpty()
-                ? primaries.keySet().stream().sorted().findFirst().orElse(null)
+                ? primaries.keySet().stream()
+                        // A replaced primary counts as read-only even if it is not, so its successor is named.
+                        .min(Comparator.comparing((InstanceKey primary) -> !overtaken.containsKey(primary))
+                                .thenComparing(Comparator.naturalOrder()))
+                        .orElse(null)
                 : null;
 
         // A primary may be listed by a name that is not the one by which the others follow it.
@@ -327,6 +332,13 @@ public record Roles(
             }
         }
         return above;
+    }
+
+    /** Returns the same roles, with further servers that freno must probe. */
+    Roles alsoProbing(Set<InstanceKey> servers) {
+        Set<InstanceKey> all = new HashSet<>(followed);
+        all.addAll(servers);
+        return new Roles(primariesOf, primaries, Set.copyOf(all), movedAddresses, readOnly, origins);
     }
 
     /** Whether one of two servers gets what the other writes, or both get the same. */

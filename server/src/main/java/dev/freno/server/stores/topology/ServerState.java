@@ -95,7 +95,7 @@ public record ServerState(
     }
 
     /** What still counts when it does not answer any more: a node of a cluster may have left the others since. */
-    public ServerState silent() {
+    public ServerState whileUnreachable() {
         return view == null
                 ? this
                 : refusing(id, FailureKind.TIMEOUT, Note.of(FailureKind.TIMEOUT.text()))
@@ -115,8 +115,24 @@ public record ServerState(
         return !id.isEmpty() && who().equals(other.who());
     }
 
-    /** Only who it is, and whom it follows. */
-    public ServerState ofReplication() {
+    /** Returns whether an id is a {@code server_uuid} of MySQL, rather than a {@code server_id} of MariaDB. */
+    static boolean isUuid(String id) {
+        return id.contains("-");
+    }
+
+    /** Returns whether a MySQL or MariaDB server has reported that it has no replication channel. */
+    boolean isStandalone() {
+        return sources.isEmpty() && refusal == null && term == null;
+    }
+
+    /** Returns this status as it would be after {@code RESET REPLICA ALL}. */
+    ServerState withoutSources() {
+        return new ServerState(
+                id, machine, List.of(), null, hasOwnSignal, null, refusal, term, written, view, standbys);
+    }
+
+    /** Returns the server's identity and replication channels, without the fields that change all the time. */
+    ServerState withoutPosition() {
         return new ServerState(id, machine, sources, null, false, null, refusal, term, null, view, 0);
     }
 
@@ -206,7 +222,7 @@ public record ServerState(
                     && reached.view == null
                     && !id.isEmpty()
                     && !reached.id.isEmpty()
-                    && id.contains("-") == reached.id.contains("-")
+                    && isUuid(id) == isUuid(reached.id)
                     && !id.equals(reached.id);
         }
     }

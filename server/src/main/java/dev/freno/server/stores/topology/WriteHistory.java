@@ -1,6 +1,7 @@
 package dev.freno.server.stores.topology;
 
 import dev.freno.core.position.Position;
+import dev.freno.server.stores.topology.LocalWrites.Circumstances;
 import dev.freno.server.stores.topology.ServerState.ServerId;
 import java.util.Collection;
 import java.util.HashSet;
@@ -8,76 +9,100 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server was seen to do. These are facts of the server, and not of its address: they end when another one
- * answers there, and go with it to another address.
+ * The transactions that freno has seen on a server. The history belongs to the server, not to its address: it is
+ * dropped when another server answers at the address, and it moves with the server to a new address.
  *
  * <p>Immutable.
  *
- * @param position how far it had come when it was last asked; null if it has not answered
- * @param own what of that it had written itself; null if it has not answered since there is a connection
- * @param first what it had written itself when it was first asked; null if it was not
- * @param wroteNanos when it was last seen to write
- * @param lostNanos when it last ceased to answer
- * @param origins itself, and all that it has replicated from alone
+ * @param position the server's position in its last probe; null if no probe has returned one
+ * @param replicated the last position that the server reported as a replica on the present connection. A promoted
+ *     MariaDB server without {@code log_slave_updates} has these transactions, although its binary log lacks them
+ * @param localWrites the transactions that were written on the server itself
+ * @param isProbedOnConnection whether the present connection has returned a position
+ * @param lostNanos when the server last became unreachable; {@link Long#MAX_VALUE} if it never did
+ * @param ancestorIds the server's own id, and the id of each server that has been its only replication source
  */
 public record WriteHistory(
         @Nullable Position position,
-        @Nullable Position own,
-        @Nullable Position first,
-        long wroteNanos,
+        @Nullable Position replicated,
+        LocalWrites localWrites,
+        boolean isProbedOnConnection,
         long lostNanos,
-        Set<ServerId> origins) {
-    private static final long NOT_SEEN = Long.MIN_VALUE;
-    private static final long NEVER = Long.MAX_VALUE;
+        Set<ServerId> ancestorIds) {
+    private static final long NEVER_LOST = Long.MAX_VALUE;
 
-    public static final WriteHistory UNKNOWN = new WriteHistory(null, null, null, NOT_SEEN, NEVER, Set.of());
+    public static final WriteHistory UNKNOWN =
+            new WriteHistory(null, null, LocalWrites.NONE, false, NEVER_LOST, Set.of());
 
-    /** It has answered how far it has come. */
-    public WriteHistory at(Position latest, String id, long askedNanos) {
-        Position written = latest.writtenBy(id);
-        Position before = first == null ? written : first;
-        if (!latest.hasAnyOf(id) || (own != null && own.covers(written))) {
-            return new WriteHistory(latest, own, before, wroteNanos, lostNanos, origins);
-        }
-        return new WriteHistory(latest, written, before, own == null ? wroteNanos : askedNanos, lostNanos, origins);
+    /** Returns the history after a probe of the replication status or of the position. */
+    public WriteHistory recordPosition(Position executed, String serverId, Circumstances probe, long probedNanos) {
+        boolean isOfReplicationStatus = probe.isReadOnly() == null;
+        return new WriteHistory(
+                executed,
+                isOfReplicationStatus ? executed : replicated,
+                localWrites.recordProbe(executed.writtenBy(serverId), probe, !isProbedOnConnection, probedNanos),
+                true,
+                lostNanos,
+                ancestorIds);
     }
 
-    /** Others have this from it. It may have written that long ago. */
-    public WriteHistory passedOn(Position latest) {
-        return new WriteHistory(latest, own, first, wroteNanos, lostNanos, origins);
+    /** Records the position of an unreachable server as inferred from its replica. The time of the writes is unknown. */
+    public WriteHistory recordInferredPosition(Position inferred) {
+        return new WriteHistory(inferred, replicated, localWrites, isProbedOnConnection, lostNanos, ancestorIds);
     }
 
-    /** It is these servers, or has got everything from them. */
-    public WriteHistory from(Collection<ServerId> servers) {
-        if (origins.containsAll(servers)) {
+    public WriteHistory recordAncestors(Collection<ServerId> servers) {
+        if (ancestorIds.containsAll(servers)) {
             return this;
         }
-        Set<ServerId> all = new HashSet<>(origins);
+        Set<ServerId> all = new HashSet<>(ancestorIds);
         all.addAll(servers);
-        return new WriteHistory(position, own, first, wroteNanos, lostNanos, Set.copyOf(all));
+        return new WriteHistory(position, replicated, localWrites, isProbedOnConnection, lostNanos, Set.copyOf(all));
     }
 
-    public WriteHistory lostAt(long atNanos) {
-        return new WriteHistory(position, own, first, wroteNanos, atNanos, origins);
+    public WriteHistory recordOutage(long atNanos) {
+        return new WriteHistory(
+                position, replicated, localWrites.recordOutage(), isProbedOnConnection, atNanos, ancestorIds);
     }
 
-    /** There is another connection: nobody knows when it wrote what it has now. */
-    public WriteHistory reconnected() {
-        return new WriteHistory(position, null, first, wroteNanos, lostNanos, origins);
+    /** Returns the history for a new connection. The server may have been restored from a backup in the meantime. */
+    public WriteHistory recordReconnect() {
+        return new WriteHistory(position, null, localWrites, false, lostNanos, ancestorIds);
     }
 
-    /** The same after a reload: positions of different times cannot be compared. */
-    public WriteHistory reloaded() {
-        return new WriteHistory(null, null, first, wroteNanos, lostNanos, origins);
+    /** Returns the history after a reload. Servers answer again one by one, so old positions must not meet new ones. */
+    public WriteHistory recordReload() {
+        return new WriteHistory(null, replicated, localWrites, false, lostNanos, ancestorIds);
     }
 
-    /** Whether it has written since it was first asked: what it had before may have been a mistake. */
-    public boolean hasWritten() {
-        return wroteNanos != NOT_SEEN || (first != null && own != null && !first.covers(own));
+    /** Returns the history after {@code RESET BINARY LOGS AND GTIDS} or {@code RESET MASTER}. */
+    public WriteHistory recordLogReset() {
+        return new WriteHistory(
+                position, replicated, localWrites.recordLogReset(), isProbedOnConnection, lostNanos, ancestorIds);
     }
 
-    /** Whether this server has written since the other one ceased to answer, and the other one has not. */
-    public boolean wroteInsteadOf(WriteHistory other) {
-        return wroteNanos > other.lostNanos && other.wroteNanos <= other.lostNanos;
+    /** Returns when freno last saw a write on the server that is not known to be errant. */
+    public long lastWriteNanos() {
+        return localWrites.lastWriteNanos();
+    }
+
+    /** Returns whether the server is known to have all of these transactions. */
+    boolean contains(Position transactions) {
+        return (position != null && position.covers(transactions))
+                || (replicated != null && replicated.covers(transactions));
+    }
+
+    /** Returns whether the server is known to lack some of these transactions. */
+    boolean lacks(Position transactions) {
+        return position != null && position.getClass() == transactions.getClass() && !contains(transactions);
+    }
+
+    boolean wasLostAfter(long nanos) {
+        return lostNanos != NEVER_LOST && lostNanos > nanos;
+    }
+
+    /** Returns whether this server has written since the other server became unreachable, and the other one has not. */
+    boolean wroteAfterFailureOf(WriteHistory other) {
+        return lastWriteNanos() > other.lostNanos && other.lastWriteNanos() <= other.lostNanos;
     }
 }

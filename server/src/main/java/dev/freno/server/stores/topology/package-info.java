@@ -1,5 +1,49 @@
 /**
- * Finds out which server replicates from which, and which one is the primary.
+ * Finds out which server replicates from which, and which one is the primary. The package is pure: it reads
+ * {@link dev.freno.server.stores.topology.StoreFacts}, and returns a {@link dev.freno.server.stores.topology.Topology}.
+ * It has no threads, clocks or connections.
+ *
+ * <h2>A failover, step by step</h2>
+ *
+ * <p>The store lists the MySQL replicas B and C. The GTIDs {@code a:…} were written on A, and {@code b:…} on B.
+ *
+ * <pre>
+ *    A                     B                            C                  situation
+ * 1  writable, a:1-100     from A, a:1-100              from A, a:1-100    steady
+ * 2  down, a:1-101         from A, stopped, a:1-100     the same           primary unreachable
+ * 3  down                  no source, a:1-100           from B, a:1-100    promotion with lost transactions
+ * 4  writable, a:1-101     no source, a:1-100,b:1-7     from B             (if A is listed) old primary returns
+ * </pre>
+ *
+ * <ol>
+ *   <li>{@link dev.freno.server.stores.topology.Roles} follows the replication channels of B and C up to A. So A is
+ *       the primary, and freno probes A although the store does not list it.
+ *   <li>B and C still have a channel to A, so their lag grows and checks are refused.
+ *   <li>An operator has run {@code RESET REPLICA ALL} on B, and pointed C at B. A has a transaction that B lacks, but A
+ *       is down and B's channel was removed after A's last write. So B is the primary, even before anybody writes.
+ *   <li>A and B both have no source and accept writes. B wrote while A was down, and A has not written since, so
+ *       {@link dev.freno.server.stores.topology.FailoverDetector} reports that B has replaced A. If A wrote again, the
+ *       facts would allow two readings, and the result would be a {@link dev.freno.server.stores.topology.Conflict}.
+ * </ol>
+ *
+ * <p>PostgreSQL needs none of this inference, because each promotion starts a new timeline: see
+ * {@code TimelineRoles}.
+ *
+ * <h2>The order of evidence</h2>
+ *
+ * <ol>
+ *   <li>A guess can lead to a refusal, never to a 200. While a server answers and is writable, the replicas below it
+ *       must apply its transactions, whichever server wrote last.
+ *   <li>A write on a replica is an errant transaction until proven otherwise ({@code LocalWrites}).
+ *   <li>A writable server with replicas is the primary if its replication sources are down or skipped, and are not
+ *       known to have been writing ({@code AbandonedChannels}).
+ *   <li>A failed probe changes nothing that was known.
+ *   <li>Evidence ends with its reason, such as a position from before {@code RESET BINARY LOGS AND GTIDS}.
+ *   <li>If the facts allow two readings, freno names both servers and lets the operator choose.
+ * </ol>
+ *
+ * <p>{@link dev.freno.server.stores.topology.Situation} lists what freno supports. A rare history outside of that list
+ * needs no new condition here, as long as freno refuses.
  */
 @NullMarked
 package dev.freno.server.stores.topology;

@@ -240,7 +240,9 @@ class StoreLookTest {
                 Set.of(main),
                 List.of(),
                 report.refusal(),
-                null));
+                null,
+                null,
+                Set.of()));
         assertThat(shown.text("Reason")).isEqualTo("SHARE_DOMAIN");
         assertThat(shown.text("Failure")).isEqualTo("another group of the share domain reports it as unhealthy");
         assertThat(shown.text("Host")).isEmpty();

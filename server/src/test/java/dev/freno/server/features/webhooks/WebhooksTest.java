@@ -249,7 +249,9 @@ class WebhooksTest {
                         .map(metric -> metric.name().equals(failing) ? Map.of(DB1, 0L) : Map.<InstanceKey, Long>of())
                         .toList(),
                 Refusal.NONE,
-                null);
+                null,
+                null,
+                Set.of());
     }
 
     /** A store that recovered while no client asked was reported as refusing writes. */

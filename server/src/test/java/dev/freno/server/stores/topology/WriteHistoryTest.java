@@ -3,20 +3,45 @@ package dev.freno.server.stores.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.stores.mysql.GtidSet;
+import dev.freno.server.stores.topology.LocalWrites.Circumstances;
 import org.junit.jupiter.api.Test;
 
 class WriteHistoryTest {
-    private static final WriteHistory PAST = WriteHistory.UNKNOWN.at(GtidSet.ofMySql("id1:1-18", false), "id1", 1);
+    private static final Circumstances WRITABLE = new Circumstances(false, false, false, false, false);
+    private static final WriteHistory HISTORY =
+            WriteHistory.UNKNOWN.recordPosition(gtids("id1:1-18"), "id1", WRITABLE, 1);
+
+    private static GtidSet gtids(String text) {
+        return GtidSet.ofMySql(text, false);
+    }
 
     /** An old primary that was up again counted as one, until it had reported its position. */
     @Test
     void position_afterAnotherConnection_isKnown() {
-        assertThat(PAST.lostAt(2).reconnected().position()).isEqualTo(PAST.position());
+        assertThat(HISTORY.recordOutage(2).recordReconnect().position()).isEqualTo(HISTORY.position());
     }
 
     /** Positions of before a reload were compared with later ones, and a healthy store refused writes. */
     @Test
     void position_afterAReload_isNotKnown() {
-        assertThat(PAST.reloaded().position()).isNull();
+        assertThat(HISTORY.recordReload().position()).isNull();
+    }
+
+    /** The first write of a promoted replica had no time, so that only a second write ended the refusal. */
+    @Test
+    void lastWriteNanos_ofTheFirstLocalTransaction_isKnown() {
+        WriteHistory promoted = WriteHistory.UNKNOWN
+                .recordPosition(gtids("id1:1-18"), "id2", WRITABLE, 1)
+                .recordPosition(gtids("id1:1-18,id2:1"), "id2", WRITABLE, 2);
+        assertThat(promoted.lastWriteNanos()).isEqualTo(2);
+    }
+
+    /** After a reset of the binary log, no write was noticed until the GTIDs had passed the old ones. */
+    @Test
+    void lastWriteNanos_afterAResetOfTheLog_isThatOfTheNextWrite() {
+        WriteHistory reset = HISTORY.recordLogReset()
+                .recordPosition(gtids(""), "id1", WRITABLE, 2)
+                .recordPosition(gtids("id1:1"), "id1", WRITABLE, 3);
+        assertThat(reset.lastWriteNanos()).isEqualTo(3);
     }
 }

@@ -1,8 +1,6 @@
-package dev.freno.server.stores;
+package dev.freno.server.stores.topology;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.stores.topology.Roles;
-import dev.freno.server.stores.topology.ServerState;
 import dev.freno.server.stores.topology.ServerState.View;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,13 +11,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster in which all replicate to each other can fall into parts that go on by themselves, and each of them says that all is well. So a
- * server that is to have all that such a cluster writes proves something only while no other one of the store may write what it never gets.
- *
- * @param hosts all that the store has
- * @param listed these without the ignored ones, which nobody asks
+ * Detects a split brain in a Galera cluster or a replication group. After a network partition, each part can go on
+ * accepting writes and report that it is healthy. So the position of a node proves nothing while another server of the
+ * store may be writing in another part.
  */
-record SplitBrainCheck(Map<InstanceKey, Server> asked, Set<InstanceKey> hosts, Set<InstanceKey> listed, Roles roles) {
+public record SplitBrainCheck(StoreFacts store, Roles roles) {
     private static final int NO_CLUSTER = Integer.MAX_VALUE;
 
     /**
@@ -27,7 +23,7 @@ record SplitBrainCheck(Map<InstanceKey, Server> asked, Set<InstanceKey> hosts, S
      *
      * @param above its primaries
      */
-    @Nullable String doubt(InstanceKey server, Set<InstanceKey> above) {
+    public @Nullable String findDoubt(InstanceKey server, Set<InstanceKey> above) {
         View view = view(server);
         String miscount = view == null || view.cluster().isEmpty() ? null : miscount(view.cluster());
         if (miscount != null) {
@@ -41,8 +37,8 @@ record SplitBrainCheck(Map<InstanceKey, Server> asked, Set<InstanceKey> hosts, S
     }
 
     private @Nullable View view(InstanceKey server) {
-        Server its = asked.get(server);
-        return its == null ? null : its.view();
+        ServerFacts facts = store.servers().get(server);
+        return facts == null ? null : facts.view();
     }
 
     private int size(InstanceKey server) {
@@ -58,26 +54,26 @@ record SplitBrainCheck(Map<InstanceKey, Server> asked, Set<InstanceKey> hosts, S
         if (together == NO_CLUSTER) {
             return null;
         }
-        Set<InstanceKey> others = new TreeSet<>(hosts);
-        asked.forEach((known, its) -> {
-            if (its.state() != null) {
+        Set<InstanceKey> others = new TreeSet<>(store.hosts());
+        store.servers().forEach((known, facts) -> {
+            if (facts.state() != null) {
                 others.add(known);
             }
         });
         others.remove(server);
         List<InstanceKey> silent = new ArrayList<>();
         for (InstanceKey other : others) {
-            Server its = asked.get(other);
-            boolean tells = its != null && its.reportsReplicationStatus();
-            boolean isNode = tells ? view(other) != null : listed.contains(other);
+            ServerFacts facts = store.servers().get(other);
+            boolean tells = facts != null && facts.reportsReplicationStatus();
+            boolean isNode = tells ? view(other) != null : store.listed().contains(other);
             // One that is alone says the same whether the others have left it or never knew it: it has to know of all.
-            boolean counts = isNode || (together <= 1 && (its != null || above.isEmpty()));
-            if (!counts || (its != null && its.isStopped())) {
+            boolean counts = isNode || (together <= 1 && (facts != null || above.isEmpty()));
+            if (!counts || (facts != null && facts.isStopped())) {
                 continue;
             }
             boolean isTogether = roles.areTogether(server, other);
-            if (its != null && its.failure() == null && tells) {
-                if (!isTogether && !View.OUTSIDE.equals(its.view())) {
+            if (facts != null && facts.failure() == null && tells) {
+                if (!isTogether && !View.OUTSIDE.equals(facts.view())) {
                     return other;
                 }
             } else if (!tells || view(other) != null || !isTogether) {
@@ -93,7 +89,8 @@ record SplitBrainCheck(Map<InstanceKey, Server> asked, Set<InstanceKey> hosts, S
     private @Nullable String miscount(String cluster) {
         int size = 0;
         Set<String> nodes = new HashSet<>();
-        for (Map.Entry<InstanceKey, Server> each : asked.entrySet()) {
+        for (Map.Entry<InstanceKey, ? extends ServerFacts> each :
+                store.servers().entrySet()) {
             ServerState state = each.getValue().state();
             View view = state == null ? null : state.view();
             if (state != null && view != null && state.isIn(cluster) && state.refusal() == null) {
@@ -105,8 +102,9 @@ record SplitBrainCheck(Map<InstanceKey, Server> asked, Set<InstanceKey> hosts, S
         if (nodes.size() > size) {
             return "more nodes of its cluster take writes than there are by their account: it has fallen into parts";
         }
-        long unasked =
-                hosts.stream().filter(host -> explainsMissing(host, cluster)).count();
+        long unasked = store.hosts().stream()
+                .filter(host -> explainsMissing(host, cluster))
+                .count();
         return nodes.size() + unasked >= size
                 ? null
                 : "the nodes of its cluster do not say where the others are, and not all of them are listed and answer:"
@@ -115,12 +113,12 @@ record SplitBrainCheck(Map<InstanceKey, Server> asked, Set<InstanceKey> hosts, S
 
     /** One that takes no writes need not be asked, one that the store ignores is not, and for one that has fallen silent the others wait. */
     private boolean explainsMissing(InstanceKey host, String cluster) {
-        Server its = asked.get(host);
-        if (its == null || its.state() == null) {
-            return !listed.contains(host);
+        ServerFacts facts = store.servers().get(host);
+        if (facts == null || facts.state() == null) {
+            return !store.listed().contains(host);
         }
-        return its.failure() == null
-                ? View.OUTSIDE.equals(its.view())
-                : its.hasStopped() || its.state().isIn(cluster);
+        return facts.failure() == null
+                ? View.OUTSIDE.equals(facts.view())
+                : facts.isStoppedClusterNode() || facts.state().isIn(cluster);
     }
 }

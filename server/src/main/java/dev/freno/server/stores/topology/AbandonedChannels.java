@@ -1,0 +1,132 @@
+package dev.freno.server.stores.topology;
+
+import dev.freno.core.position.Position;
+import dev.freno.server.stores.topology.ServerState.Source;
+import java.util.List;
+
+/**
+ * Recognizes a primary that still has a replication channel. That is normal in a master-master pair whose passive
+ * server is down, and after a switchover by a tool that runs {@code RESET REPLICA} without {@code ALL}.
+ *
+ * <p>A writable relay that has lost its primary looks much the same. So a channel counts as abandoned only if there is
+ * evidence of a promotion, and its source cannot be receiving writes or has been skipped by an operator.
+ */
+record AbandonedChannels(StoreFacts store) {
+    /** The replication status is read once a second, so two steps of a switchover can be seen in the wrong order. */
+    private static final long STATUS_DELAY_NANOS = 2_000_000_000L;
+
+    /** Returns whether a server is a primary although it has replication channels. */
+    boolean areAllAbandoned(ServerFacts server) {
+        if (store.configuredPrimary() != null
+                || server.sources().isEmpty()
+                || !server.acceptsWrites()
+                || (server.isReceiving() && store.skipped().isEmpty())
+                || store.isSkipped(server)) {
+            return false;
+        }
+        List<ServerFacts> replicas = store.directReplicasOf(server);
+        return !replicas.isEmpty()
+                && server.sources().stream().allMatch(channel -> isAbandoned(channel, server, replicas));
+    }
+
+    /** Returns whether each source of a server is down or read-only, and is no relay for another server. */
+    boolean haveNoActiveSource(ServerFacts server) {
+        return server.sources().stream().allMatch(channel -> {
+            ServerFacts source = store.server(channel.address());
+            return source != null
+                    && (source.isUnreachable() || source.isKnownReadOnly())
+                    && isTopOfChain(source, server);
+        });
+    }
+
+    private boolean isAbandoned(Source channel, ServerFacts server, List<ServerFacts> replicas) {
+        ServerFacts source = store.server(channel.address());
+        if (source == null || source.isUnknown() || !isTopOfChain(source, server)) {
+            return false;
+        }
+        if (store.isSkipped(source)) {
+            return isAbandonedByOperator(channel, server, source, replicas);
+        }
+        if (channel.isReceiving() || !(source.isUnreachable() || source.isKnownReadOnly())) {
+            return false;
+        }
+        if (source.isConnected()) {
+            Position sourcePosition = source.history().position();
+            boolean hasCaughtUp = sourcePosition != null && server.history().contains(sourcePosition);
+            return !channel.isConnected()
+                    || (hasCaughtUp
+                            && (sawHandover(channel, server, source, replicas) || feedsOwnWrites(server, replicas)));
+        }
+        if (sawHandover(channel, server, source, replicas)) {
+            return true;
+        }
+        // After a timeout the source may be running in another data center, and be receiving writes there.
+        boolean isDown = source.isStopped() || source.isKnownReadOnly() || !channel.isConnected();
+        return isDown
+                && !mayHaveBeenWriting(source, server)
+                && (!channel.isConnected() || feedsOwnWrites(server, replicas));
+    }
+
+    private boolean isAbandonedByOperator(
+            Source channel, ServerFacts server, ServerFacts source, List<ServerFacts> replicas) {
+        if (source.isConnected() && !source.isKnownReadOnly()) {
+            return !channel.isReceiving() && server.hasUnexplainedTransactions();
+        }
+        if (channel.isReceiving()) {
+            // A channel to a machine that was switched off looks connected until replica_net_timeout has passed.
+            return source.isConnected() ? feedsOwnWrites(server, replicas) : store.hasChannel(source, server);
+        }
+        // A source that freno has never reached may be a relay, so the skip alone proves nothing about this server.
+        return source.state() != null
+                || !channel.isConnected()
+                || server.logsWithoutGtids()
+                || feedsOwnWrites(server, replicas)
+                || sawHandover(channel, server, source, replicas);
+    }
+
+    /** Returns whether the source replicates from no server, as far as is known, other than its partner in a pair. */
+    private boolean isTopOfChain(ServerFacts source, ServerFacts partner) {
+        return !source.address().equals(partner.address())
+                && source.view() == null
+                && source.sources().stream().allMatch(channel -> store.leadsTo(channel, partner));
+    }
+
+    /** Returns whether a replica has transactions that were written on the server itself. */
+    private static boolean feedsOwnWrites(ServerFacts server, List<ServerFacts> replicas) {
+        return replicas.stream()
+                .map(replica -> replica.history().position())
+                .anyMatch(position -> position != null && position.hasAnyOf(server.id()));
+    }
+
+    /**
+     * Returns whether freno saw an operator reset the channel, or point a replica at the server, after the channel had
+     * stopped and after the source's last write.
+     */
+    private static boolean sawHandover(
+            Source channel, ServerFacts server, ServerFacts source, List<ServerFacts> replicas) {
+        long sourceActiveNanos = Math.max(
+                server.channelHistory().receivingNanos(), source.history().lastWriteNanos());
+        long earliestNanos = source.isKnownReadOnly()
+                ? Math.max(ChannelHistory.NEVER, sourceActiveNanos - STATUS_DELAY_NANOS)
+                : sourceActiveNanos;
+        return (!channel.isConnected() && server.channelHistory().changedNanos() > earliestNanos)
+                || replicas.stream()
+                        .anyMatch(replica -> replica.channelHistory().repointedNanos() > earliestNanos);
+    }
+
+    /** Returns false for a source that freno has never reached, and for the passive server of a master-master pair. */
+    private boolean mayHaveBeenWriting(ServerFacts source, ServerFacts server) {
+        if (source.state() == null) {
+            return false;
+        }
+        Position position = source.history().position();
+        boolean hasUnreplicatedWrites = position != null && server.history().lacks(position.writtenBy(source.id()));
+        if (source.isKnownReadOnly()) {
+            return hasUnreplicatedWrites && source.history().localWrites().mayBeOfPrimary();
+        }
+        boolean isPassive = store.hasChannel(source, server)
+                && server.history().localWrites().mayBeOfPrimary()
+                && !source.history().localWrites().mayBeOfPrimary();
+        return hasUnreplicatedWrites || !isPassive;
+    }
+}

@@ -1,0 +1,50 @@
+package dev.freno.server.stores.topology;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.topology.ServerState.Source;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When freno saw the replication channels of a server change. Operators change channels during a promotion, so these
+ * instants show a promotion even if nobody writes afterwards. Each is in monotonic nanoseconds, or {@link #NEVER}.
+ *
+ * @param receivingNanos the last probe in which a channel was connected to its source
+ * @param changedNanos the last probe that showed any change, such as {@code START REPLICA} or {@code RESET REPLICA}
+ * @param repointedNanos the last probe that showed a new source, as after {@code CHANGE REPLICATION SOURCE}
+ * @param removedNanos the last probe that showed that all channels are gone, as after {@code RESET REPLICA ALL}
+ */
+public record ChannelHistory(long receivingNanos, long changedNanos, long repointedNanos, long removedNanos) {
+    /** Earlier than any real instant, and far enough from the limit of {@code long} to subtract from it. */
+    static final long NEVER = Long.MIN_VALUE / 2;
+
+    public static final ChannelHistory NONE = new ChannelHistory(NEVER, NEVER, NEVER, NEVER);
+
+    /**
+     * Returns the history after a probe of the replication status.
+     *
+     * @param previous the status in the probe before; null in the first probe
+     */
+    public ChannelHistory recordStatus(@Nullable ServerState previous, ServerState latest, long nowNanos) {
+        long receiving = latest.sources().stream().anyMatch(Source::isReceiving) ? nowNanos : receivingNanos;
+        if (previous == null
+                || hidesChannels(previous)
+                || hidesChannels(latest)
+                || previous.sources().equals(latest.sources())) {
+            return new ChannelHistory(receiving, changedNanos, repointedNanos, removedNanos);
+        }
+        return new ChannelHistory(
+                receiving,
+                nowNanos,
+                addresses(previous).containsAll(addresses(latest)) ? repointedNanos : nowNanos,
+                latest.sources().isEmpty() ? nowNanos : removedNanos);
+    }
+
+    private static boolean hidesChannels(ServerState state) {
+        return state.refusal() != null && state.sources().isEmpty();
+    }
+
+    private static List<InstanceKey> addresses(ServerState state) {
+        return state.sources().stream().map(Source::address).toList();
+    }
+}

@@ -1,0 +1,112 @@
+package dev.freno.server.stores.topology;
+
+import dev.freno.core.position.Position;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transactions that were written on a server itself, and whether they show that the server was a primary. A
+ * heartbeat, {@code FLUSH}, {@code ANALYZE TABLE} or a restored dump also creates such transactions on a replica, even
+ * with {@code read_only} on. So what matters is the server's role at the time of the write.
+ *
+ * @param transactions the GTIDs with the server's own id; null before the first probe
+ * @param errant the part of these GTIDs that the server had while it replicated from a writable primary; null for none
+ * @param lastWriteNanos when freno last saw a write that is not known to be errant
+ * @param kind the server's role during the writes that freno saw
+ * @param needsReadOnlyCheck whether the replication status showed a write, and a position probe has yet to read
+ *     {@code read_only}
+ */
+public record LocalWrites(
+        @Nullable Position transactions,
+        @Nullable Position errant,
+        long lastWriteNanos,
+        Kind kind,
+        boolean needsReadOnlyCheck) {
+    static final LocalWrites NONE = new LocalWrites(null, null, ChannelHistory.NEVER, Kind.NOT_SEEN, false);
+
+    /** The role of a server during its own writes. */
+    public enum Kind {
+        /** freno has seen no write since it began to probe the server, or since the server became a replica. */
+        NOT_SEEN,
+        /** The server was read-only, or replicated from a writable primary. */
+        ERRANT,
+        /** The server is read-only now, but may have been promoted and demoted between two probes. */
+        UNOBSERVED,
+        /** The server was writable, and did not replicate from a writable primary. */
+        AS_PRIMARY
+    }
+
+    /**
+     * The circumstances of a probe that returned a position.
+     *
+     * @param isReplicating whether the server is a replica with a running channel, below primaries that accept writes
+     * @param hasWritablePrimary whether the server's primaries answer and accept writes, so that no failover is due
+     * @param wasReadOnly {@code read_only} in the previous position probe; null if it is unknown
+     * @param isReadOnly {@code read_only} in this probe; null in a probe of the replication status, which lacks it
+     * @param isLate whether this probe came much later than planned, for example because freno's machine was frozen
+     */
+    public record Circumstances(
+            boolean isReplicating,
+            boolean hasWritablePrimary,
+            @Nullable Boolean wasReadOnly,
+            @Nullable Boolean isReadOnly,
+            boolean isLate) {}
+
+    /**
+     * Returns the local writes after a probe.
+     *
+     * @param latest the GTIDs with the server's own id in that probe
+     * @param isFirstOnConnection whether the probe is the first after an outage, so that new writes can be of any age
+     */
+    LocalWrites recordProbe(Position latest, Circumstances probe, boolean isFirstOnConnection, long probedNanos) {
+        boolean isComparable = transactions != null && transactions.getClass() == latest.getClass();
+        boolean hasNewWrites = transactions != null && isComparable && !transactions.covers(latest);
+        Position all = isComparable && !hasNewWrites ? transactions : latest;
+        if (probe.isReplicating()) {
+            Kind asReplica = hasNewWrites || kind == Kind.ERRANT ? Kind.ERRANT : Kind.NOT_SEEN;
+            return new LocalWrites(all, all, lastWriteNanos, asReplica, false);
+        }
+        if (!hasNewWrites && !(needsReadOnlyCheck && probe.isReadOnly() != null)) {
+            return new LocalWrites(all, errant, lastWriteNanos, kind, needsReadOnlyCheck);
+        }
+        long writeNanos = isFirstOnConnection ? lastWriteNanos : probedNanos;
+        if (Boolean.FALSE.equals(probe.wasReadOnly()) || Boolean.FALSE.equals(probe.isReadOnly())) {
+            return new LocalWrites(all, errant, writeNanos, Kind.AS_PRIMARY, false);
+        }
+        long nanos = probe.wasReadOnly() == null ? writeNanos : lastWriteNanos;
+        if (kind == Kind.AS_PRIMARY) {
+            return new LocalWrites(all, errant, nanos, kind, probe.isReadOnly() == null);
+        }
+        if (isFirstOnConnection || probe.isLate()) {
+            return new LocalWrites(all, errant, writeNanos, Kind.UNOBSERVED, false);
+        }
+        if (probe.isReadOnly() == null) {
+            return new LocalWrites(all, errant, nanos, kind, true);
+        }
+        // During a failover, a first write may come from a brief promotion. Further writes show a heartbeat.
+        return kind == Kind.NOT_SEEN && !probe.hasWritablePrimary()
+                ? new LocalWrites(all, errant, writeNanos, Kind.UNOBSERVED, false)
+                : new LocalWrites(all, errant, lastWriteNanos, Kind.ERRANT, false);
+    }
+
+    /** Returns the local writes after the connection was lost: a pending check of {@code read_only} comes too late. */
+    LocalWrites recordOutage() {
+        return needsReadOnlyCheck && kind == Kind.NOT_SEEN
+                ? new LocalWrites(transactions, errant, lastWriteNanos, Kind.UNOBSERVED, false)
+                : this;
+    }
+
+    /** Returns the local writes after the binary log was reset: GTIDs start at 1 again, so the old ones are dropped. */
+    LocalWrites recordLogReset() {
+        return new LocalWrites(null, null, lastWriteNanos, kind, false);
+    }
+
+    /** Returns whether the server already had all of these GTIDs while it replicated from a writable primary. */
+    boolean areErrant(Position own) {
+        return errant != null && errant.getClass() == own.getClass() && errant.covers(own);
+    }
+
+    /** Returns whether freno has seen a write that can be that of a primary. */
+    boolean mayBeOfPrimary() {
+        return kind == Kind.AS_PRIMARY || kind == Kind.UNOBSERVED;
+    }
+}

@@ -1,0 +1,125 @@
+package dev.freno.server.stores.topology;
+
+import dev.freno.core.position.Position;
+import dev.freno.core.reading.Reading.Failure;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.topology.ServerState.Source;
+import dev.freno.server.stores.topology.ServerState.View;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read-only view of what the probes have found out about the server at one address. It is a view rather than a copy
+ * because the topology is checked after each probe, and a store can have a thousand servers.
+ */
+public interface ServerFacts {
+    InstanceKey address();
+
+    /** Returns the last replication status, which outlives the connection; null if the server has never reported one. */
+    @Nullable ServerState state();
+
+    /** Returns {@code read_only} as of the last position probe; null if the server's position is not probed. */
+    @Nullable Boolean isReadOnly();
+
+    WriteHistory history();
+
+    ChannelHistory channelHistory();
+
+    /** Returns why freno has no connection to the server; null while it has one. */
+    @Nullable Failure failure();
+
+    /** Returns whether the server's machine refuses TCP connections. Unlike a timeout, this shows that the server is down. */
+    boolean isStopped();
+
+    /** Returns whether the server has a binary log without GTIDs, which does not show where a transaction was written. */
+    boolean logsWithoutGtids();
+
+    default boolean isConnected() {
+        return failure() == null;
+    }
+
+    /** Returns whether the server is down or cut off from freno. A server that refuses the login is not unreachable. */
+    default boolean isUnreachable() {
+        Failure failure = failure();
+        return failure != null && !failure.kind().isRefusal();
+    }
+
+    /** Returns whether the server answers, and has reported that {@code read_only} is off. */
+    default boolean acceptsWrites() {
+        return isConnected() && Boolean.FALSE.equals(isReadOnly());
+    }
+
+    /** Returns whether the server reported {@code read_only} in its last position probe, even if it is down now. */
+    default boolean isKnownReadOnly() {
+        return Boolean.TRUE.equals(isReadOnly());
+    }
+
+    /** Returns whether the first probe of the server has neither succeeded nor failed yet. */
+    default boolean isUnknown() {
+        return state() == null && failure() == null;
+    }
+
+    /** Returns the server's {@code server_uuid} or {@code server_id}; empty if it is unknown. */
+    default String id() {
+        ServerState state = state();
+        return state == null ? "" : state.id();
+    }
+
+    /** Returns the server's replication channels; none if they are unknown. */
+    default List<Source> sources() {
+        ServerState state = state();
+        return state == null ? List.of() : state.sources();
+    }
+
+    /** Returns whether any replication channel was connected to its source in the last replication status. */
+    default boolean isReceiving() {
+        return sources().stream().anyMatch(Source::isReceiving);
+    }
+
+    default @Nullable View view() {
+        ServerState state = state();
+        return state == null ? null : state.view();
+    }
+
+    /** Returns whether the id identifies the server. The nodes of a Galera cluster often share one {@code server_id}. */
+    default boolean hasUniqueServerId() {
+        return !id().isEmpty() && view() == null;
+    }
+
+    /** Returns whether this is a MySQL or MariaDB server outside of a cluster: only such servers need failover detection. */
+    default boolean usesClassicReplication() {
+        ServerState state = state();
+        return state != null && state.term() == null && hasUniqueServerId();
+    }
+
+    /** Returns whether the other address leads to the same server, as a service address and a host name can. */
+    default boolean isSameAs(ServerFacts other) {
+        return !other.address().equals(address())
+                && hasUniqueServerId()
+                && other.hasUniqueServerId()
+                && Objects.requireNonNull(state()).isOfTheSameAs(Objects.requireNonNull(other.state()));
+    }
+
+    /** Returns whether the server has reported its replication channels, or the members of its cluster. */
+    default boolean reportsReplicationStatus() {
+        ServerState state = state();
+        return state != null && (state.refusal() == null || state.view() != null);
+    }
+
+    /**
+     * Returns whether the server is a cluster node that has been shut down. Such a node accepts no writes, and the other
+     * nodes have all of its transactions.
+     */
+    default boolean isStoppedClusterNode() {
+        return isStopped() && view() != null;
+    }
+
+    /** Returns whether the server has transactions that were written on it, and that are not known to be errant. */
+    default boolean hasUnexplainedTransactions() {
+        Position position = history().position();
+        return position != null
+                && position.hasAnyOf(id())
+                && !history().localWrites().areErrant(position.writtenBy(id()));
+    }
+}

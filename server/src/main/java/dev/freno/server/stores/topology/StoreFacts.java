@@ -1,0 +1,95 @@
+package dev.freno.server.stores.topology;
+
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.topology.ServerState.Source;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The input of this package: the probe results of a store's servers, and what the operator has configured.
+ *
+ * @param servers every server that is probed: the listed ones, and their replication sources
+ * @param hosts the hosts that host discovery returned, including those in {@code IgnoreHosts}
+ * @param listed the same hosts without those in {@code IgnoreHosts}
+ * @param skipped the servers that an operator has left out with {@code skip-host}, whether listed or not
+ * @param configuredPrimary the value of {@code Primary}; null if it is not set
+ */
+public record StoreFacts(
+        Map<InstanceKey, ? extends ServerFacts> servers,
+        Set<InstanceKey> hosts,
+        Set<InstanceKey> listed,
+        Set<InstanceKey> skipped,
+        @Nullable InstanceKey configuredPrimary) {
+    @Nullable ServerFacts server(InstanceKey address) {
+        return servers.get(address);
+    }
+
+    boolean isConnected(InstanceKey address) {
+        ServerFacts server = servers.get(address);
+        return server != null && server.isConnected();
+    }
+
+    boolean acceptsWrites(InstanceKey address) {
+        ServerFacts server = servers.get(address);
+        return server != null && server.acceptsWrites();
+    }
+
+    /** Returns whether an operator has skipped the server, at this address or at another one. */
+    boolean isSkipped(ServerFacts server) {
+        return skipped.contains(server.address())
+                || skipped.stream().map(servers::get).anyMatch(other -> other != null && other.isSameAs(server));
+    }
+
+    /** Returns whether {@code Primary} names the server, by this address or by another one. */
+    boolean isConfiguredPrimary(ServerFacts server) {
+        ServerFacts primary = configuredPrimary == null ? null : servers.get(configuredPrimary);
+        return server.address().equals(configuredPrimary) || (primary != null && primary.isSameAs(server));
+    }
+
+    /** Returns whether a replication channel leads to the server. Replicas may use another address for it than freno. */
+    boolean leadsTo(Source channel, ServerFacts server) {
+        if (channel.address().equals(server.address())) {
+            return true;
+        }
+        ServerFacts reached = servers.get(channel.address());
+        return (reached != null && reached.state() != null)
+                ? reached.isSameAs(server)
+                : !channel.id().isEmpty() && channel.id().equals(server.id());
+    }
+
+    boolean hasChannel(ServerFacts replica, ServerFacts source) {
+        return replica.sources().stream().anyMatch(channel -> leadsTo(channel, source));
+    }
+
+    /** Returns the servers that answer and have a replication channel to the source, running or not. */
+    List<ServerFacts> directReplicasOf(ServerFacts source) {
+        return servers.values().stream()
+                .map(ServerFacts.class::cast)
+                .filter(replica -> replica.isConnected() && !replica.address().equals(source.address()))
+                .filter(replica -> hasChannel(replica, source))
+                .toList();
+    }
+
+    /** Returns whether a chain of replication channels, running or not, leads from the replica up to the source. */
+    boolean isBelow(ServerFacts replica, ServerFacts source) {
+        Set<InstanceKey> visited = new HashSet<>();
+        Deque<ServerFacts> pending = new ArrayDeque<>(List.of(replica));
+        while (!pending.isEmpty()) {
+            for (Source channel : pending.remove().sources()) {
+                if (leadsTo(channel, source)) {
+                    return true;
+                }
+                ServerFacts next = servers.get(channel.address());
+                if (next != null && visited.add(next.address())) {
+                    pending.add(next);
+                }
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,411 @@
+package dev.freno.server.stores.topology;
+
+import dev.freno.core.position.Position;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.stores.topology.FailoverDetector.Claim;
+import dev.freno.server.stores.topology.ServerState.Source;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replication topology of a store: the roles of its servers, the failovers behind them, and the servers whose
+ * primary is unclear. A topology is never corrected. When the facts change, {@link #next} computes a new one.
+ *
+ * <p>Immutable.
+ */
+public final class Topology {
+    /** The topology of a store whose servers have not been probed yet. */
+    public static final Topology NONE = new Topology(Map.of(), Promotion.NONE);
+
+    private final Roles roles;
+
+    /** The facts of each server from which this topology was computed. */
+    private final Map<InstanceKey, TopologyInputs> inputs;
+
+    /** The replication status of each server that has a role, without abandoned channels. */
+    private final Map<InstanceKey, ServerState> states;
+
+    private final Map<InstanceKey, Claim> claims;
+
+    /** The servers that lack transactions of a later primary. */
+    private final Set<InstanceKey> replaced;
+
+    /** The relays that accept writes, and on which freno has seen writes. */
+    private final Set<InstanceKey> writableRelays;
+
+    private final Set<InstanceKey> positionProbed;
+    private final Map<InstanceKey, Conflict> conflicts;
+
+    /** The highest PostgreSQL timeline for each system identifier. */
+    private final Map<String, Long> timelines;
+
+    private final Promotion promotion;
+
+    /**
+     * The facts of a server that the roles depend on, apart from its position, which changes all the time.
+     *
+     * @param state the server's id and replication channels; null if it has not reported them
+     */
+    private record TopologyInputs(
+            @Nullable ServerState state,
+            @Nullable Boolean isReadOnly,
+            boolean hasPosition,
+            boolean isConnected,
+            boolean isUnreachable,
+            boolean isStopped,
+            LocalWrites.Kind localWrites,
+            boolean needsReadOnlyCheck) {
+        static final TopologyInputs NONE =
+                new TopologyInputs(null, null, false, true, false, false, LocalWrites.Kind.NOT_SEEN, false);
+
+        static TopologyInputs of(ServerFacts server) {
+            ServerState state = server.state();
+            LocalWrites writes =
+                    server.usesClassicReplication() ? server.history().localWrites() : LocalWrites.NONE;
+            return new TopologyInputs(
+                    state == null ? null : state.withoutPosition(),
+                    server.isReadOnly(),
+                    server.history().position() != null,
+                    server.isConnected(),
+                    server.isUnreachable(),
+                    server.isStopped(),
+                    writes.kind(),
+                    writes.needsReadOnlyCheck());
+        }
+    }
+
+    /**
+     * The primaries that a replica is compared with. If they change, as in a failover, the measured lag is discarded.
+     *
+     * @param isPrimary whether the server is a primary that replicates from no other primary, and so has no lag
+     * @param writerIds the ids of the primaries; all nodes of a cluster have one id here
+     * @param isReadOnly whether no primary accepts writes
+     */
+    public record LagBaseline(boolean isPrimary, Set<String> writerIds, boolean isReadOnly) {
+        public static final LagBaseline NONE = new LagBaseline(false, Set.of(), false);
+    }
+
+    private Topology(Map<String, Long> timelines, Promotion promotion) {
+        this.roles = Roles.NONE;
+        this.inputs = Map.of();
+        this.states = Map.of();
+        this.claims = Map.of();
+        this.replaced = Set.of();
+        this.writableRelays = Set.of();
+        this.positionProbed = Set.of();
+        this.conflicts = Map.of();
+        this.timelines = timelines;
+        this.promotion = promotion;
+    }
+
+    private Topology(StoreFacts store, Topology previous) {
+        Map<InstanceKey, ServerState> reported = reportedStates(store);
+        this.claims = new FailoverDetector(store).findClaims();
+        this.timelines = latestTimelines(store, reported, previous.timelines);
+
+        Set<InstanceKey> promoted = withAbandonedChannels(store, claims);
+        promoted.forEach(primary -> reported.computeIfPresent(primary, (address, state) -> state.withoutSources()));
+        Map<InstanceKey, Set<InstanceKey>> replacedBy = primariesReplacedBy(store, claims, promoted);
+        this.replaced = replacedBy.values().stream().flatMap(Set::stream).collect(Collectors.toUnmodifiableSet());
+
+        Set<InstanceKey> notWriting = serversThatDoNotWrite(store, replaced);
+        Set<InstanceKey> witnesses = witnesses(store, claims, promoted);
+        Roles found;
+        do {
+            found = Roles.of(reported, store.listed(), notWriting, replacedBy, store.configuredPrimary(), timelines)
+                    .alsoProbing(witnesses);
+        } while (dropUnrelated(reported, store.listed(), found.followed()));
+        this.roles = found;
+        this.states = Map.copyOf(reported);
+
+        Set<InstanceKey> sources = store.servers().values().stream()
+                .flatMap(server -> server.sources().stream())
+                .map(Source::address)
+                .collect(Collectors.toSet());
+        this.writableRelays = findWritableRelays(store, roles, sources);
+        this.positionProbed = findPositionProbed(store, sources, witnesses);
+        this.conflicts = ConflictFinder.find(store, roles, claims, writableRelays);
+        this.promotion = conflicts.isEmpty() ? previous.promotion.update(store, roles) : previous.promotion;
+        this.inputs = store.servers().values().stream()
+                .collect(Collectors.toUnmodifiableMap(ServerFacts::address, TopologyInputs::of));
+    }
+
+    /** Computes the topology that follows from the present facts. */
+    public Topology next(StoreFacts store) {
+        return new Topology(store, this);
+    }
+
+    /** Returns a topology without servers, which remembers the timelines and the last promotion of this one. */
+    public Topology afterReload() {
+        return new Topology(timelines, promotion);
+    }
+
+    private static Map<InstanceKey, ServerState> reportedStates(StoreFacts store) {
+        Map<InstanceKey, ServerState> states = new HashMap<>();
+        store.servers().forEach((address, server) -> {
+            ServerState state = server.state();
+            if (state != null && !isSkippedRivalPrimary(store, server)) {
+                states.put(address, state);
+            }
+        });
+        inferSourcesOfDeniedRelays(store, states);
+        return states;
+    }
+
+    /** Returns whether an operator has skipped a PostgreSQL primary while another primary of its cluster answers. */
+    private static boolean isSkippedRivalPrimary(StoreFacts store, ServerFacts server) {
+        String cluster = clusterLedBy(server);
+        return cluster != null
+                && store.skipped().contains(server.address())
+                && store.servers().values().stream()
+                        .anyMatch(other -> other.isConnected()
+                                && !store.skipped().contains(other.address())
+                                && cluster.equals(clusterLedBy(other)));
+    }
+
+    /** Returns the system identifier of a PostgreSQL primary; null for all other servers. */
+    private static @Nullable String clusterLedBy(ServerFacts server) {
+        ServerState state = server.state();
+        ServerState.Term term = state == null ? null : state.term();
+        return term != null && term.leads() ? term.cluster() : null;
+    }
+
+    /** If a relay refuses freno's login, infers its source from the server ids in the GTID sets of its replicas. */
+    private static void inferSourcesOfDeniedRelays(StoreFacts store, Map<InstanceKey, ServerState> states) {
+        for (ServerFacts relay : store.servers().values()) {
+            if (relay.state() != null || relay.isConnected() || relay.isUnreachable()) {
+                continue;
+            }
+            List<Position> replicaPositions = states.values().stream()
+                    .filter(state -> state.applied() != null
+                            && !state.sources().isEmpty()
+                            && state.sources().stream()
+                                    .allMatch(source -> source.address().equals(relay.address())))
+                    .map(state -> Objects.requireNonNull(state.applied()))
+                    .toList();
+            List<Source> sources = store.servers().values().stream()
+                    .filter(server -> server.hasUniqueServerId()
+                            && Objects.requireNonNull(server.state()).isStandalone())
+                    .filter(server -> replicaPositions.stream().anyMatch(position -> position.hasAnyOf(server.id())))
+                    .map(server -> new Source(server.address(), server.id(), true))
+                    .toList();
+            if (!sources.isEmpty()) {
+                states.put(relay.address(), new ServerState("", sources, null, false, null));
+            }
+        }
+    }
+
+    /**
+     * Returns the highest timeline of each cluster. A timeline outlives its primary until every listed server has been
+     * probed, because one of them may be that primary at a new address.
+     */
+    private static Map<String, Long> latestTimelines(
+            StoreFacts store, Map<InstanceKey, ServerState> states, Map<String, Long> previous) {
+        boolean hasUnprobed =
+                store.listed().stream().map(store::server).anyMatch(server -> server == null || server.isUnknown());
+        Map<String, Long> latest = hasUnprobed ? new HashMap<>(previous) : new HashMap<>();
+        for (ServerState state : states.values()) {
+            if (state.term() != null) {
+                latest.merge(state.term().cluster(), state.term().number(), Math::max);
+            }
+        }
+        return Map.copyOf(latest);
+    }
+
+    /** Returns the primaries whose channels are ignored. A server that a third server has replaced is none of them. */
+    private static Set<InstanceKey> withAbandonedChannels(StoreFacts store, Map<InstanceKey, Claim> claims) {
+        return claims.entrySet().stream()
+                .filter(entry -> entry.getValue().hasAbandonedChannels())
+                .map(Map.Entry::getKey)
+                .filter(primary -> claims.entrySet().stream()
+                        .noneMatch(other ->
+                                other.getValue().mentions(primary) && !hasChannel(store, primary, other.getKey())))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the servers that each claimant has replaced. An abandoned source has not replaced its former replica. */
+    private static Map<InstanceKey, Set<InstanceKey>> primariesReplacedBy(
+            StoreFacts store, Map<InstanceKey, Claim> claims, Set<InstanceKey> promoted) {
+        Map<InstanceKey, Set<InstanceKey>> replacedBy = new HashMap<>();
+        claims.forEach((claimant, claim) -> {
+            Set<InstanceKey> replaced = new HashSet<>(claim.replaced());
+            replaced.removeIf(server -> promoted.contains(server) && hasChannel(store, server, claimant));
+            if (!replaced.isEmpty()) {
+                replacedBy.put(claimant, replaced);
+            }
+        });
+        return replacedBy;
+    }
+
+    private static boolean hasChannel(StoreFacts store, InstanceKey replica, InstanceKey source) {
+        return store.hasChannel(
+                Objects.requireNonNull(store.server(replica)), Objects.requireNonNull(store.server(source)));
+    }
+
+    /**
+     * Returns the servers against which no lag is measured while another primary accepts writes. A replaced primary is
+     * one of them only while it answers, because only then does freno notice at once if it is written to again.
+     */
+    private static Set<InstanceKey> serversThatDoNotWrite(StoreFacts store, Set<InstanceKey> replaced) {
+        return store.servers().values().stream()
+                .filter(server -> server.isKnownReadOnly()
+                        || server.isStoppedClusterNode()
+                        || (server.isConnected() && replaced.contains(server.address())))
+                .map(ServerFacts::address)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns the servers that have no role, but must be probed because their answers can change the roles. */
+    private static Set<InstanceKey> witnesses(
+            StoreFacts store, Map<InstanceKey, Claim> claims, Set<InstanceKey> promoted) {
+        boolean isPostgresPrimarySkipped = store.servers().values().stream()
+                .anyMatch(server ->
+                        clusterLedBy(server) != null && store.skipped().contains(server.address()));
+        Set<InstanceKey> witnesses = new HashSet<>();
+        store.servers().forEach((address, server) -> {
+            // Beside a skipped standby that was promoted, the other standbys lead to the true primary.
+            if (promoted.contains(address)
+                    || (isPostgresPrimarySkipped && store.listed().contains(address))) {
+                server.sources().forEach(source -> witnesses.add(source.address()));
+            }
+            if (claims.getOrDefault(address, Claim.NONE).rivals().stream()
+                    .anyMatch(rival -> store.listed().contains(rival) || hasReplicas(store, rival))) {
+                witnesses.add(address);
+            }
+        });
+        return witnesses;
+    }
+
+    private static boolean hasReplicas(StoreFacts store, InstanceKey source) {
+        return !store.directReplicasOf(Objects.requireNonNull(store.server(source)))
+                .isEmpty();
+    }
+
+    /** Removes the servers that are neither listed nor a replication source, and returns whether there were any. */
+    private static boolean dropUnrelated(
+            Map<InstanceKey, ServerState> states, Set<InstanceKey> listed, Set<InstanceKey> followed) {
+        return states.keySet().removeIf(server -> !listed.contains(server) && !followed.contains(server));
+    }
+
+    private static Set<InstanceKey> findWritableRelays(StoreFacts store, Roles roles, Set<InstanceKey> sources) {
+        return store.servers().values().stream()
+                .filter(server -> sources.contains(server.address()) && hasSeenLocalWrites(server))
+                .filter(server -> server.acceptsWrites() && !server.sources().isEmpty())
+                .filter(server -> !roles.isPrimary(server.address()) && !store.isSkipped(server))
+                .map(ServerFacts::address)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static boolean hasSeenLocalWrites(ServerFacts server) {
+        return server.usesClassicReplication() && server.history().localWrites().kind() != LocalWrites.Kind.NOT_SEEN;
+    }
+
+    /** Returns the servers that may be primaries. An ordinary replica is not among them, and so costs no extra probe. */
+    private Set<InstanceKey> findPositionProbed(
+            StoreFacts store, Set<InstanceKey> sources, Set<InstanceKey> witnesses) {
+        Set<InstanceKey> probed = new HashSet<>(roles.primaries().keySet());
+        probed.addAll(claims.keySet());
+        probed.addAll(replaced);
+        states.forEach((address, state) -> {
+            if (state.isStandalone() && state.view() == null && !state.hasOwnSignal()) {
+                probed.add(address);
+            }
+        });
+        for (ServerFacts server : store.servers().values()) {
+            if (!server.usesClassicReplication() || server.sources().isEmpty()) {
+                continue;
+            }
+            LocalWrites writes = server.history().localWrites();
+            boolean isRelay = sources.contains(server.address());
+            if (writes.needsReadOnlyCheck()
+                    || writes.mayBeOfPrimary()
+                    || witnesses.contains(server.address())
+                    || (isRelay && hasSeenLocalWrites(server))
+                    || (!server.isReceiving() && (isRelay || server.hasUnexplainedTransactions()))) {
+                probed.add(server.address());
+            }
+        }
+        return Set.copyOf(probed);
+    }
+
+    public Roles roles() {
+        return roles;
+    }
+
+    /** Returns whether this topology still holds after a probe of one server. It is cheap for an ordinary replica. */
+    public boolean isCurrentFor(ServerFacts probed, StoreFacts store) {
+        return TopologyInputs.of(probed).equals(inputs.getOrDefault(probed.address(), TopologyInputs.NONE))
+                && new FailoverDetector(store).isUnchangedAfterProbe(claims, probed);
+    }
+
+    /** Returns whether freno must read a server's binary log position and {@code read_only}. */
+    public boolean needsPositionProbe(InstanceKey server) {
+        return positionProbed.contains(server);
+    }
+
+    /** Returns whether a server receives nothing, and lacks the transactions of a later primary. */
+    public boolean isReplaced(InstanceKey server) {
+        return replaced.contains(server);
+    }
+
+    /** Returns whether freno has evidence that a server was promoted, even if other evidence contradicts it. */
+    public boolean mayBePromoted(InstanceKey server) {
+        return roles.isPrimary(server) || claims.containsKey(server);
+    }
+
+    public boolean isWritableRelay(InstanceKey server) {
+        return writableRelays.contains(server);
+    }
+
+    /** Returns the writable relays whose own transactions a replica must apply, besides those of its primaries. */
+    public List<InstanceKey> writableRelaysAbove(ServerFacts replica, StoreFacts store) {
+        if (writableRelays.isEmpty()) {
+            return List.of();
+        }
+        return writableRelays.stream()
+                .filter(address -> {
+                    ServerFacts relay = store.server(address);
+                    return relay != null && !address.equals(replica.address()) && store.isBelow(replica, relay);
+                })
+                .toList();
+    }
+
+    /** Returns why the primary of a server is unclear; null if it is clear. */
+    public @Nullable Conflict conflictOf(InstanceKey server) {
+        return conflicts.get(server);
+    }
+
+    /** Returns whether the same servers have the same conflicts in both topologies. */
+    public boolean hasSameConflictsAs(Topology other) {
+        return conflicts.equals(other.conflicts);
+    }
+
+    /** Names the present situation of the store. */
+    public Diagnosis diagnose(StoreFacts store) {
+        return new SituationFinder(store, this, promotion).find();
+    }
+
+    /** Returns the primaries that a server is compared with. */
+    public LagBaseline lagBaselineOf(InstanceKey server) {
+        Set<String> writerIds = roles.primariesOf().getOrDefault(server, Set.of()).stream()
+                .map(primary -> writerId(primary, states.get(primary)))
+                .collect(Collectors.toUnmodifiableSet());
+        return new LagBaseline(
+                roles.isPurePrimary(server),
+                conflicts.containsKey(server) ? Set.of() : writerIds,
+                roles.readOnly() != null);
+    }
+
+    private static String writerId(InstanceKey address, @Nullable ServerState state) {
+        if (state == null || (state.id().isEmpty() && state.view() == null)) {
+            return address.toString();
+        }
+        return state.view() == null ? state.id() : "cluster " + state.view().cluster();
+    }
+}

@@ -1,0 +1,55 @@
+package dev.freno.server.stores;
+
+import dev.freno.server.stores.ScriptedCluster.Db;
+import dev.freno.server.stores.ScriptedCluster.Flavor;
+import dev.freno.server.stores.ScriptedCluster.Variant;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Promotions on MariaDB without {@code log_slave_updates}, where the binary log of the new primary is empty. The old
+ * primary seemed to have more transactions, and was said to have replaced the new one.
+ */
+class MariaDbDefaultsTest {
+    static List<Variant> variants() {
+        return SituationsTest.variantsOf(Flavor.MARIADB_WITHOUT_LOG_SLAVE_UPDATES);
+    }
+
+    @ParameterizedTest
+    @MethodSource("variants")
+    void promotion_whenTheOldPrimaryIsDown_allows(Variant variant) {
+        promote(variant, Db::shutDown);
+    }
+
+    @ParameterizedTest
+    @MethodSource("variants")
+    void promotion_whenTheOldPrimaryIsReadOnly_allows(Variant variant) {
+        promote(variant, old -> old.setReadOnly(true));
+    }
+
+    @ParameterizedTest
+    @MethodSource("variants")
+    void promotion_whenTheOldPrimaryStaysWritable_allows(Variant variant) {
+        promote(variant, old -> old.setReadOnly(true).setReadOnly(false));
+    }
+
+    private static void promote(Variant variant, Consumer<Db> endWrites) {
+        try (ScriptedCluster cluster = new ScriptedCluster(variant)) {
+            Db primary = cluster.addServer().takeWrites().write();
+            Db first = cluster.addServer().changeSource(primary);
+            Db second = cluster.addServer().changeSource(primary);
+            cluster.watch(first, second);
+            endWrites.accept(primary);
+            cluster.pass(1_500);
+            first.resetReplicaAll().takeWrites();
+            cluster.interruptFreno();
+            second.changeSource(first);
+            cluster.expectAllowed();
+            second.stallApplier(true);
+            first.write();
+            cluster.expectRefused();
+        }
+    }
+}

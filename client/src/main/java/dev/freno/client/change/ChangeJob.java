@@ -9,6 +9,7 @@ import dev.freno.client.change.checkpoint.Position;
 import dev.freno.client.change.checkpoint.TableStore;
 import dev.freno.client.change.chunk.ChunkSize;
 import dev.freno.client.change.chunk.ReloadDetector;
+import dev.freno.client.change.family.CascadeReport;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.sql.Sessions;
@@ -40,8 +41,18 @@ public final class ChangeJob implements AutoCloseable {
      *     is started again. Null if a finished job is never started again
      * @param chunk how long a chunk should take
      * @param fixedChunkRows for tests that must be repeatable, the number of rows in each chunk; otherwise 0
+     * @param childrenFirst whether a delete follows the foreign keys, and deletes the child rows in chunks, too
      */
-    public record Options(@Nullable String name, @Nullable Long typedNanos, Duration chunk, int fixedChunkRows) {
+    public record Options(
+            @Nullable String name,
+            @Nullable Long typedNanos,
+            Duration chunk,
+            int fixedChunkRows,
+            boolean childrenFirst) {
+        public Options(@Nullable String name, @Nullable Long typedNanos, Duration chunk, int fixedChunkRows) {
+            this(name, typedNanos, chunk, fixedChunkRows, false);
+        }
+
         public Options(@Nullable String name, @Nullable Long typedNanos, Duration chunk) {
             this(name, typedNanos, chunk, 0);
         }
@@ -135,11 +146,18 @@ public final class ChangeJob implements AutoCloseable {
         ChangePlan planned = connectAndPlan();
         Connection connection = transactions.connection();
         server = transactions.dialect().server(connection);
-        // A delete needs no sample: its first rows are looked at again in any case.
-        if (options.name() != null && !planned.isDelete()) {
-            detector = new ReloadDetector(connection, transactions.dialect(), planned);
-        }
         JobStorage opened = JobStorage.open(transactions, task, planned, options, notices);
+        if (!planned.isIdempotent()) {
+            plan = transactions.read(
+                    Purpose.CHANGE,
+                    open -> ResumeCheck.withEarlierKey(
+                            open, planned, opened.store().read(open)));
+        }
+        // A delete needs no sample: its first rows are looked at again in any case.
+        if (options.name() != null && !planned.isDelete() && plan().key().isUnique()) {
+            connection.setAutoCommit(true);
+            detector = new ReloadDetector(connection, transactions.dialect(), plan());
+        }
         Saved saved = readCheckpoint(opened);
         storage = opened;
         List<TableCount> tables = planned.zeroCounts();
@@ -162,6 +180,9 @@ public final class ChangeJob implements AutoCloseable {
         transactions.connect();
         if (plan == null) {
             ChangePlan planned = ChangePlan.of(transactions.connection(), transactions.dialect(), task);
+            if (options.childrenFirst()) {
+                planned = planned.withChildrenFirst(transactions.connection(), transactions.dialect());
+            }
             for (String table : planned.tables()) {
                 String engine = transactions.dialect().engineWithoutRollback(transactions.connection(), table);
                 if (engine != null) {
@@ -169,9 +190,25 @@ public final class ChangeJob implements AutoCloseable {
                             + ", which cannot roll back. If a chunk fails halfway, it changes some rows twice.");
                 }
             }
+            describeChildren(planned);
             plan = planned;
         }
         return plan;
+    }
+
+    private void describeChildren(ChangePlan planned) throws SQLException {
+        ChangePlan.Matching matching = planned.matching();
+        if (matching == null
+                && planned.isDelete()
+                && planned.changesOnlyTheChunk(planned.statements().size() - 1)) {
+            new CascadeReport(transactions, planned.key().table(), false)
+                    .describe(null)
+                    .forEach(notices);
+        } else if (matching != null && matching.hasChildren() && matching.move() == null) {
+            new CascadeReport(transactions, planned.key().table(), matching.family() != null)
+                    .describe(new CascadeReport.Parents(matching.from(), matching.alias(), matching.where()))
+                    .forEach(notices);
+        }
     }
 
     /** Sets {@link #earlier}. */
@@ -214,6 +251,9 @@ public final class ChangeJob implements AutoCloseable {
         long began = System.nanoTime();
         ChunkSequence started = ChunkSequence.start(transactions, plan(), storage(), detector, size, earlier);
         chunks = started;
+        if (!started.notice().isEmpty()) {
+            notices.accept(started.notice());
+        }
         needsCleanup = storage().store().isDurable();
         Long rows = started.matchingRows();
         return rows == null ? done(started, began) : new Step.Noted(rows, plan().reason());

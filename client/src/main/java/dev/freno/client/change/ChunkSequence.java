@@ -228,6 +228,10 @@ final class ChunkSequence {
         return checkpoint.position().finished() ? null : chunker.matchingRows();
     }
 
+    String notice() {
+        return checkpoint.position().finished() ? "" : chunker.notice(checkpoint.position());
+    }
+
     @Nullable ChunkRows rowsAhead() {
         return chunker.rowsAhead(checkpoint.position());
     }

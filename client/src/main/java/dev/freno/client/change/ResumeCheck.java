@@ -7,6 +7,7 @@ import dev.freno.client.change.chunk.ReloadDetector;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.TableKey;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -94,7 +95,17 @@ final class ResumeCheck {
     }
 
     static String keyColumns(ChangePlan plan) {
-        return String.join(", ", plan.key().names());
+        return plan.key().description();
+    }
+
+    /** A position belongs to its key, so a stopped job keeps that key even if the table now has a better one. */
+    static ChangePlan withEarlierKey(Connection connection, ChangePlan plan, @Nullable Saved saved)
+            throws SQLException {
+        if (saved == null || saved.checkpoint().state() != Checkpoint.State.RUNNING) {
+            return plan;
+        }
+        TableKey key = plan.key().orEarlier(connection, keyColumns(saved.checkpoint(), plan));
+        return new ChangePlan(key, plan.statements(), plan.tables(), plan.matching());
     }
 
     private static String keyColumns(Checkpoint checkpoint, ChangePlan plan) {

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Jobs on tables that an application writes to between their chunks. */
-abstract class BusyDatabaseContract extends CheckpointContract implements KeylessTableContract {
+abstract class BusyDatabaseContract extends CheckpointContract implements KeylessTableContract, ChildRowsContract {
     @Override
     public BusyDatabase database() {
         return this;

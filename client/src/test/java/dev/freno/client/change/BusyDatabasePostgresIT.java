@@ -138,4 +138,38 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         assertThat(count("freno_jobs")).isOne();
         assertThat(count("totals WHERE level = 'read committed'")).isEqualTo(CHUNK_ROWS);
     }
+
+    /** Each partition has a row with the same ctid, and only one of them may be in a chunk. */
+    @Test
+    void keyless_whenTheTableIsPartitioned_movesEachRowOnceInSmallTransactions() throws SQLException {
+        sql(
+                "CREATE TABLE samples (part INT, n INT) PARTITION BY LIST (part)",
+                "CREATE TABLE samples_0 PARTITION OF samples FOR VALUES IN (0)",
+                "CREATE TABLE samples_1 PARTITION OF samples DEFAULT",
+                "CREATE TABLE old_samples (part INT, n INT)",
+                "INSERT INTO samples SELECT n % 2, n FROM numbers");
+        ChangeJob job = run(new Task.Delete("samples", "n % 3 > 0", "old_samples"));
+
+        long moved = 0;
+        for (boolean isLast = false; !isLast; moved = count("old_samples")) {
+            isLast = firstChunk(job).isLast();
+            assertThat(count("old_samples") - moved).isLessThanOrEqualTo(CHUNK_ROWS);
+        }
+
+        assertThat(count("samples")).isEqualTo(333).isEqualTo(count("samples WHERE n % 3 = 0"));
+        assertThat(moved).isEqualTo(667).isEqualTo(count("(SELECT DISTINCT n FROM old_samples) rows"));
+    }
+
+    @Test
+    void keyless_whenATriggerKeepsRows_endsAndReportsThem() throws SQLException {
+        sql(
+                "CREATE TABLE samples AS SELECT n FROM numbers WHERE n <= 200",
+                "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql"
+                        + " AS 'BEGIN IF OLD.n <= 3 THEN RETURN NULL; END IF; RETURN OLD; END'",
+                "CREATE TRIGGER keep BEFORE DELETE ON samples FOR EACH ROW EXECUTE FUNCTION keep()");
+
+        assertThat(finish(run(new Task.Delete("samples", "true", null))).kept()).isEqualTo(3);
+
+        assertThat(count("samples")).isEqualTo(3);
+    }
 }

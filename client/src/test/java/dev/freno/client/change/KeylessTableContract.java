@@ -3,10 +3,14 @@ package dev.freno.client.change;
 import static dev.freno.client.change.BusyDatabase.finish;
 import static dev.freno.client.change.BusyDatabase.firstChunk;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.freno.client.change.plan.Task;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs on tables without a primary key. */
 interface KeylessTableContract {
@@ -14,7 +18,7 @@ interface KeylessTableContract {
 
     /** The nullable key comes first by name and by length, but would leave out the rows with NULL. */
     @Test
-    default void keyless_whenAUniqueKeyIsNotNull_updatesEachRowOnce() throws SQLException {
+    default void keyless_whenAUniqueKeyIsNotNull_updatesEachRowOnceAlongThatKey() throws SQLException {
         BusyDatabase db = database();
         db.sql(
                 "CREATE TABLE links (a INT, b INT NOT NULL, c VARCHAR(9) NOT NULL, hits INT, UNIQUE (a), UNIQUE (b, c))",
@@ -24,8 +28,145 @@ interface KeylessTableContract {
         try (ChangeJob stopped = db.run(task)) {
             assertThat(firstChunk(stopped).isLast()).isFalse();
         }
+        db.sql("ALTER TABLE links ADD PRIMARY KEY (c)");
         finish(db.run(task));
 
         assertThat(db.count("links WHERE hits = 1")).isEqualTo(1_000);
+    }
+
+    /** Creates 2,000 rows, of which the 1,500 with a clock below 751 are old. Each row exists twice. */
+    private void createSamples(String index) throws SQLException {
+        String rows = "INSERT INTO samples SELECT NULLIF(n % 5, 0), n, 'same', NULLIF(n % 3, 0) FROM numbers";
+        database()
+                .sql(
+                        "CREATE TABLE samples (item INT, clock INT NOT NULL, kind VARCHAR(9) NOT NULL, level INT)",
+                        "CREATE TABLE old_samples (item INT, clock INT, kind VARCHAR(9), level INT)",
+                        rows,
+                        rows);
+        if (!index.isEmpty()) {
+            database().sql("CREATE INDEX along ON samples (" + index + ")");
+        }
+    }
+
+    /** Runs a job with a stop after each few chunks, and returns the most rows that one transaction has removed. */
+    private long largestTransaction(Task task) throws SQLException {
+        BusyDatabase db = database();
+        long largest = 0;
+        long left = db.count("samples");
+        while (true) {
+            try (ChangeJob job = db.run(task)) {
+                for (int chunk = 0; chunk < 9; chunk++) {
+                    boolean isLast = firstChunk(job).isLast();
+                    long now = db.count("samples");
+                    largest = Math.max(largest, left - now);
+                    left = now;
+                    if (isLast) {
+                        return largest;
+                    }
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "item, level", "kind"})
+    default void keyless_whenItMoves_copiesEachDeletedRowOnceInSmallTransactions(String index) throws SQLException {
+        BusyDatabase db = database();
+        createSamples(index);
+
+        long largest = largestTransaction(new Task.Delete("samples", "clock + 0 <= 750", "old_samples"));
+
+        assertThat(largest).isBetween(1L, 100L);
+        assertThat(db.count("samples")).isEqualTo(500).isEqualTo(db.count("samples WHERE clock > 750"));
+        assertThat(db.count("old_samples")).isEqualTo(1_500);
+        assertThat(db.count("(SELECT 1 FROM old_samples GROUP BY clock HAVING COUNT(*) = 2) pairs"))
+                .isEqualTo(750);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "item, level"})
+    default void keyless_whenItDeletes_keepsTransactionsSmall(String index) throws SQLException {
+        BusyDatabase db = database();
+        createSamples(index);
+
+        long largest = largestTransaction(new Task.Delete("samples", "clock <= 750", null));
+
+        assertThat(largest).isBetween(1L, 100L);
+        assertThat(db.count("samples")).isEqualTo(500).isEqualTo(db.count("samples WHERE clock > 750"));
+    }
+
+    @Test
+    default void keyless_whenAllRowsAreEqual_movesThemInSmallTransactions() throws SQLException {
+        BusyDatabase db = database();
+        db.sql(
+                "CREATE TABLE samples (kind VARCHAR(9))",
+                "CREATE TABLE old_samples (kind VARCHAR(9))",
+                "CREATE INDEX along ON samples (kind)",
+                "INSERT INTO samples SELECT CASE WHEN n % 2 = 0 THEN 'a' ELSE 'A' END FROM numbers");
+
+        assertThat(largestTransaction(new Task.Delete("samples", "true", "old_samples")))
+                .isBetween(1L, 100L);
+
+        assertThat(db.count("samples")).isZero();
+        assertThat(db.count("old_samples WHERE ASCII(kind) = 65")).isEqualTo(500);
+        assertThat(db.count("old_samples WHERE ASCII(kind) = 97")).isEqualTo(500);
+    }
+
+    /** On PostgreSQL, the new version of an updated row lies behind the last page that the job knows of. */
+    @Test
+    default void keyless_whenOthersMoveRowsOutOfItsWay_deletesThemAtTheEnd() throws SQLException {
+        BusyDatabase db = database();
+        createSamples("clock");
+        ChangeJob job = db.run(new Task.Delete("samples", "level IS NOT NULL", null));
+        firstChunk(job);
+        firstChunk(job);
+
+        db.sql(
+                "UPDATE samples SET clock = -clock WHERE clock > 700",
+                "UPDATE samples SET level = NULL WHERE clock = 500");
+        Step.Done last = finish(job);
+
+        assertThat(db.count("samples WHERE level IS NOT NULL")).isZero();
+        assertThat(db.count("samples")).isEqualTo(2 * 333 + 2);
+        assertThat(last.changed()).isEqualTo(2_000 - db.count("samples"));
+    }
+
+    @Test
+    default void keyless_whenACopyIsResumedBesideABetterIndex_copiesEachRowOnce() throws SQLException {
+        BusyDatabase db = database();
+        createSamples("item, level");
+        Task task =
+                new Task.Statements("samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
+        try (ChangeJob stopped = db.run(task)) {
+            assertThat(firstChunk(stopped).isLast()).isFalse();
+        }
+
+        db.sql("CREATE INDEX a_better_one ON samples (clock, kind, item)");
+        finish(db.run(task));
+
+        assertThat(db.count("old_samples")).isEqualTo(2_000);
+        assertThat(db.count("(SELECT 1 FROM old_samples GROUP BY clock HAVING COUNT(*) = 2) pairs"))
+                .isEqualTo(1_000);
+        assertThat(db.notices).anyMatch(notice -> notice.contains("goes along the index on (item, level)"));
+    }
+
+    @Test
+    default void keyless_whenRowsCouldBeChangedTwice_refuses() throws SQLException {
+        BusyDatabase db = database();
+        createSamples("kind");
+        String copy = "INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}";
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(db.run(new Task.Update("samples", "level = level + 1", "true"))))
+                .withMessageContaining("which rows it has updated");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(db.run(new Task.Delete(
+                        "samples", "clock < (SELECT a FROM (SELECT AVG(clock) AS a FROM samples) s)", null))))
+                .withMessageContaining("reads other rows of samples");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(db.run(new Task.Statements("samples", List.of(copy)))))
+                .withMessageContaining("more than 1,000 rows have the same value");
+        assertThat(db.count("samples WHERE level IS NULL OR level < 3")).isEqualTo(2_000);
+        assertThat(db.count("old_samples")).isZero();
     }
 }

@@ -43,6 +43,11 @@ public interface Chunker {
         return null;
     }
 
+    /** What the user should know about the way in which this job finds its rows; usually empty. */
+    default String notice(Position position) {
+        return "";
+    }
+
     /** A place as people read it; empty if it would mean nothing to them. */
     String toText(String place);
 }

@@ -74,12 +74,21 @@ public final class KeyListWriter implements ChunkWriter {
             checksum = checksum.subtract(checksums.ofAffected(connection, rows));
         }
         transactions.limitFor(Purpose.CHANGE);
-        Result result = writer.change(connection, chosen);
+        Result result = writer.change(connection, chosen, request.size());
         if (checksum != null) {
             transactions.limitFor(Purpose.SEARCH);
             checksum = checksum.add(checksums.ofAffected(connection, rows));
             transactions.limitFor(Purpose.CHANGE);
         }
-        return new Result(result.changed(), result.tables(), result.nanos(), result.kept(), doubtful, checksum, true);
+        // The candidates of an incomplete chunk come again, and its doubtful rows are reported then.
+        List<Key> reported = result.isComplete() ? doubtful : List.of();
+        return new Result(
+                result.changed(),
+                result.tables(),
+                result.nanos(),
+                result.kept(),
+                reported,
+                checksum,
+                result.isComplete());
     }
 }

@@ -1,5 +1,7 @@
 package dev.freno.client.change.chunk;
 
+import dev.freno.client.change.family.FamilyDeleter;
+import dev.freno.client.change.family.FamilyTable;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.Matching;
 import dev.freno.client.change.plan.Move;
@@ -9,9 +11,12 @@ import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.Key;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.TableCount;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locks the rows of a chunk that match, and then changes exactly these rows, by their keys. That costs a query more than
@@ -24,6 +29,9 @@ public final class LockingWriter implements ChunkWriter {
     private final RowSelector selector;
     private final StatementWriter statements;
     private final String refusalIfStillMatching;
+
+    /** Null unless the job deletes child rows itself. */
+    private final @Nullable FamilyDeleter families;
 
     /**
      * Reads nothing yet.
@@ -39,11 +47,16 @@ public final class LockingWriter implements ChunkWriter {
         this.selector = selector;
         this.statements = new StatementWriter(plan, matching.chosen());
         this.refusalIfStillMatching = refusalIfStillMatching;
+        FamilyTable family = matching.family();
+        this.families = family == null
+                ? null
+                : new FamilyDeleter(dialect, family, plan.key(), matching.from(), matching.alias(), matching.where());
     }
 
     @Override
     public boolean needsOneSnapshot() {
-        return !selector.canLock();
+        FamilyTable family = matching.family();
+        return !selector.canLock() || (family != null && !family.canLockAll());
     }
 
     @Override
@@ -51,15 +64,28 @@ public final class LockingWriter implements ChunkWriter {
         long began = System.nanoTime();
         List<Key> keys = selector.lockMatching(connection, request.rows());
         long searchNanos = System.nanoTime() - began;
-        Result result = change(connection, keys);
+        Result result = change(connection, keys, request.size());
         return new Result(
-                result.changed(), result.tables(), searchNanos + result.nanos(), result.kept(), List.of(), null, true);
+                result.changed(),
+                result.tables(),
+                searchNanos + result.nanos(),
+                result.kept(),
+                List.of(),
+                null,
+                result.isComplete());
     }
 
-    /** Changes rows that are locked, and have been tested. */
-    public Result change(Connection connection, List<Key> keys) throws SQLException {
+    /**
+     * Changes rows that are locked, and have been tested.
+     *
+     * @param size how many rows a transaction may delete, with the child rows
+     */
+    public Result change(Connection connection, List<Key> keys, int size) throws SQLException {
         if (keys.isEmpty()) {
             return Result.of(0, plan.zeroCounts(), 0);
+        }
+        if (families != null) {
+            return deleteFamilies(connection, families, keys, size);
         }
         ChunkRows rows = new ChunkRows.Listed(keys);
         Move move = matching.move();
@@ -82,6 +108,20 @@ public final class LockingWriter implements ChunkWriter {
             throw new IllegalArgumentException(refusalIfStillMatching);
         }
         return new Result(result.changed(), result.tables(), result.nanos(), kept, List.of(), null, true);
+    }
+
+    private Result deleteFamilies(Connection connection, FamilyDeleter deleter, List<Key> keys, int size)
+            throws SQLException {
+        long began = System.nanoTime();
+        FamilyDeleter.Deleted deleted = deleter.delete(connection, keys, size);
+        List<TableCount> counts = new ArrayList<>();
+        deleted.rowsByTable()
+                .forEach((table, rows) -> counts.add(
+                        counts.isEmpty()
+                                ? plan.count(0, rows)
+                                : new TableCount(table, TableCount.Action.DELETED, rows)));
+        return new Result(
+                counts.get(0).rows(), counts, System.nanoTime() - began, 0, List.of(), null, deleted.isFinished());
     }
 
     /** The parents are locked, so no child can be added after this. */

@@ -1,5 +1,6 @@
 package dev.freno.client.change.chunk;
 
+import dev.freno.client.change.keyless.KeylessStrategy;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.Matching;
 import dev.freno.client.change.plan.ConditionAnalysis;
@@ -46,7 +47,7 @@ public final class Strategy {
 
     private boolean findIfKeyListIsNeeded() throws SQLException {
         Matching matching = plan.matching();
-        if (matching == null) {
+        if (matching == null || !key.isUnique()) {
             return false;
         }
         boolean canChangeTwice = !matching.isGone() && !matching.isIdempotent();
@@ -74,6 +75,9 @@ public final class Strategy {
     }
 
     private Chunker chooseChunker(int pageSize) throws SQLException {
+        if (!key.isUnique()) {
+            return KeylessStrategy.of(transactions, plan).chunker();
+        }
         Matching matching = plan.matching();
         Chunker alongKey = new KeysetChunker(transactions, key, plan.canStartOver());
         if (matching == null || !matching.analysis().isStable()) {
@@ -122,6 +126,9 @@ public final class Strategy {
     }
 
     private ChunkWriter chooseWriter(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
+        if (!key.isUnique()) {
+            return KeylessStrategy.of(transactions, plan).writer();
+        }
         Matching matching = plan.matching();
         if (matching == null) {
             return new StatementWriter(plan, plan.statements());
@@ -129,6 +136,7 @@ public final class Strategy {
         ConditionAnalysis analysis = matching.analysis();
         boolean locksFirst = hasKeyList
                 || matching.move() != null
+                || matching.family() != null
                 || !refusalIfStillMatching.isEmpty()
                 || (matching.hasChildren() && analysis.readsOtherRows())
                 // MySQL refuses a DELETE or UPDATE with a subquery on the same table (error 1093).

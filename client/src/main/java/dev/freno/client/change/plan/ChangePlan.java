@@ -1,9 +1,11 @@
 package dev.freno.client.change.plan;
 
+import dev.freno.client.change.family.FamilyTable;
 import dev.freno.client.change.plan.SideEffects.Effect;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.Event;
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.TableCount;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.Template;
@@ -43,6 +45,7 @@ public record ChangePlan(
      * @param isIdempotent whether a row is the same afterwards if the statements run twice
      * @param hasChildren whether a {@code DELETE} is on a table that foreign keys refer to
      * @param move null unless the rows are copied before they are deleted
+     * @param family the tables below the job's table, if the job deletes child rows itself; otherwise null
      */
     public record Matching(
             String from,
@@ -53,7 +56,8 @@ public record ChangePlan(
             ConditionAnalysis analysis,
             boolean isIdempotent,
             boolean hasChildren,
-            @Nullable Move move) {
+            @Nullable Move move,
+            @Nullable FamilyTable family) {
 
         /** Whether the rows are deleted. */
         public boolean isGone() {
@@ -67,6 +71,14 @@ public record ChangePlan(
      * @throws IllegalArgumentException if the task cannot be done in chunks
      */
     public static ChangePlan of(Connection connection, Dialect dialect, Task task) throws SQLException {
+        ChangePlan plan = unchecked(connection, dialect, task);
+        if (!plan.key.isUnique()) {
+            new KeylessCheck(connection, dialect, plan).check();
+        }
+        return plan;
+    }
+
+    private static ChangePlan unchecked(Connection connection, Dialect dialect, Task task) throws SQLException {
         if (task instanceof Task.Statements own) {
             return StatementCheck.work(connection, dialect, own);
         }
@@ -150,7 +162,52 @@ public record ChangePlan(
                 statements,
                 tables,
                 new Matching(
-                        rows.from(), rows.alias(), where, chosen, assigned, analysis, isIdempotent, hasChildren, move));
+                        rows.from(),
+                        rows.alias(),
+                        where,
+                        chosen,
+                        assigned,
+                        analysis,
+                        isIdempotent,
+                        hasChildren,
+                        move,
+                        null));
+    }
+
+    /**
+     * The same job with {@code --children-first}. A job that deletes no rows with children stays as it is.
+     *
+     * @throws IllegalArgumentException if the child rows cannot be deleted safely in chunks
+     */
+    public ChangePlan withChildrenFirst(Connection connection, Dialect dialect) throws SQLException {
+        Dependencies dependencies = new Dependencies(connection, dialect);
+        Catalog catalog = dependencies.catalog();
+        if (!isDelete()
+                || catalog.foreignKeysTo(key.table()).stream()
+                        .allMatch(foreignKey -> foreignKey.onDelete() == ForeignKey.Rule.SET_NULL)) {
+            return this;
+        }
+        Matching rows = FamilyCheck.requirePlainDelete(this);
+        FamilyTable family = FamilyTable.read(connection, dialect, key.table());
+        Template condition = Template.of(connection, rows.where());
+        new FamilyCheck(catalog, key, dialect.columns(connection, key.table()), condition).check(family);
+        ConditionAnalysis analysis = dependencies.analyse(
+                key, rows.alias(), condition, SideEffects.ofDeletingFamilies(catalog, key.table()));
+        return new ChangePlan(
+                key,
+                statements,
+                tables,
+                new Matching(
+                        rows.from(),
+                        rows.alias(),
+                        rows.where(),
+                        rows.chosen(),
+                        Set.of(),
+                        analysis,
+                        analysis.isStable(),
+                        true,
+                        null,
+                        family));
     }
 
     private static Set<String> assignedColumns(Template update) {

@@ -46,7 +46,11 @@ final class SideEffects {
     /** Changes and routines that have been followed: foreign keys and triggers can form cycles. */
     private final Set<String> followed = new HashSet<>();
 
-    private SideEffects(Catalog catalog) {
+    /** Whether the job itself deletes the children of foreign keys without {@code ON DELETE CASCADE}. */
+    private final boolean deletesChildren;
+
+    private SideEffects(Catalog catalog, boolean deletesChildren) {
+        this.deletesChildren = deletesChildren;
         this.catalog = catalog;
     }
 
@@ -57,8 +61,15 @@ final class SideEffects {
      */
     static List<Effect> of(Catalog catalog, String table, Event event, @Nullable Set<String> columns)
             throws SQLException {
-        SideEffects search = new SideEffects(catalog);
+        SideEffects search = new SideEffects(catalog, false);
         search.follow(table, event, columns, "");
+        return search.effects;
+    }
+
+    /** Finds the effects of a {@code DELETE} with {@code --children-first}. */
+    static List<Effect> ofDeletingFamilies(Catalog catalog, String table) throws SQLException {
+        SideEffects search = new SideEffects(catalog, true);
+        search.follow(table, Event.DELETE, null, "");
         return search.effects;
     }
 
@@ -69,6 +80,9 @@ final class SideEffects {
         }
         for (ForeignKey key : event == Event.INSERT ? List.<ForeignKey>of() : catalog.foreignKeysTo(table)) {
             ForeignKey.Rule rule = event == Event.DELETE ? key.onDelete() : key.onUpdate();
+            if (deletesChildren && event == Event.DELETE && rule == ForeignKey.Rule.RESTRICT) {
+                rule = ForeignKey.Rule.CASCADE;
+            }
             boolean isKeyChanged = event == Event.DELETE
                     || columns == null
                     || !Collections.disjoint(columns, SqlWords.names(key.parentColumns()));

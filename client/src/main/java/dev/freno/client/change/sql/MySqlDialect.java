@@ -203,6 +203,15 @@ final class MySqlDialect implements Dialect {
                         "SELECT COALESCE(MAX(cardinality), 0) FROM information_schema.statistics"
                                 + " WHERE table_schema = ? AND table_name = ? AND non_unique = 0",
                         table));
+        if (rows.equals("0")) { // no unique index
+            rows = String.join(
+                    "",
+                    ofTable(
+                            connection,
+                            "SELECT COALESCE(MAX(table_rows), 0) FROM information_schema.tables"
+                                    + " WHERE table_schema = ? AND table_name = ?",
+                            table));
+        }
         return Long.parseLong(rows);
     }
 

@@ -87,6 +87,8 @@ public final class TableKey {
             .thenComparing(index -> index.rangeParts().size() < index.parts().size())
             .thenComparingInt(index -> index.parts().size());
 
+    private static final String NO_KEY = "(no unique key)";
+
     private final Dialect dialect;
 
     /** As a statement names it, with quotes where they are needed. */
@@ -123,7 +125,9 @@ public final class TableKey {
         if (names.isEmpty()) {
             throw new IllegalArgumentException("there is no table " + table + dialect.namesAdvice(table));
         }
-        throw new IllegalArgumentException(table + " has no primary key, and no unique key with NOT NULL columns");
+        // The checks of a statement need a column to find out which table a {chunk} belongs to.
+        Column any = new Column(names.get(0), "%s", "", Types.VARCHAR, Map.of(), false, false);
+        return new TableKey(dialect, quoted, List.of(any), false);
     }
 
     private static TableKey unique(Dialect dialect, String table, Index index) {
@@ -155,6 +159,27 @@ public final class TableKey {
 
     public List<Column> columns() {
         return columns;
+    }
+
+    /** The key as a checkpoint records it, such as {@code tenant, id}. */
+    public String description() {
+        return isUnique ? String.join(", ", names()) : NO_KEY;
+    }
+
+    /** The key of the same table that has this {@link #description}; this key if the table no longer has that one. */
+    public TableKey orEarlier(Connection connection, String description) throws SQLException {
+        if (description.equals(description())) {
+            return this;
+        }
+        if (description.equals(NO_KEY)) {
+            return along(columns);
+        }
+        return Index.readAll(connection, dialect, table).stream()
+                .filter(index -> index.identifiesRows() && index.obstacle().isEmpty())
+                .map(index -> unique(dialect, table, index))
+                .filter(key -> key.description().equals(description))
+                .findFirst()
+                .orElse(this);
     }
 
     /** Whether the key identifies a row. */

@@ -1,0 +1,209 @@
+package dev.freno.client.change.family;
+
+import dev.freno.client.change.sql.Catalog;
+import dev.freno.client.change.sql.ForeignKey;
+import dev.freno.client.change.sql.ForeignKey.Rule;
+import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Transactions;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes which other tables a delete changes through foreign keys, and about how many of their rows. It reads only a
+ * sample, so that it delays a job by a few seconds at most. Confined to a thread.
+ */
+public final class CascadeReport {
+    /** The sample consists of the first so many matching rows of the job's table. */
+    private static final int SAMPLED_PARENTS = 10_000;
+
+    /** The count of a table's rows stops here. */
+    private static final int COUNTED_CHILDREN = 100_000;
+
+    /** The size of a typical chunk. The real size follows from the speed of the server, which is not known yet. */
+    private static final int CHUNK_ROWS = 1_000;
+
+    /** After this time, the remaining tables are named without a count. */
+    private static final Duration COUNTING_TIME = Duration.ofSeconds(3);
+
+    private final Transactions transactions;
+    private final String table;
+    private final boolean isChildrenFirst;
+
+    /**
+     * @param transactions connected, and in autocommit mode, which is restored afterwards
+     * @param table the quoted name of the table that the job deletes from
+     * @param isChildrenFirst whether the job deletes the children itself, also those without {@code ON DELETE CASCADE}
+     */
+    public CascadeReport(Transactions transactions, String table, boolean isChildrenFirst) {
+        this.transactions = transactions;
+        this.table = table;
+        this.isChildrenFirst = isChildrenFirst;
+    }
+
+    /**
+     * The rows that a job deletes.
+     *
+     * @param from the table as the condition names it, such as {@code orders o}
+     * @param alias the prefix of its columns, such as {@code o.}; empty if there is none
+     */
+    public record Parents(String from, String alias, String where) {}
+
+    /**
+     * The rows at the end of one chain of foreign keys that belong to the sampled parents.
+     *
+     * @param parents how many parents are in the sample
+     * @param largestFamily the highest number of rows for one parent
+     */
+    private record Sample(long parents, long rows, long largestFamily) {
+        boolean isCut() {
+            return rows >= COUNTED_CHILDREN;
+        }
+    }
+
+    /**
+     * One sentence for each chain of foreign keys, and a warning if one parent has more descendants than a chunk.
+     *
+     * @param parents null if only the statements say which rows are deleted; then nothing is counted
+     */
+    public List<String> describe(@Nullable Parents parents) throws SQLException {
+        long deadline = System.nanoTime() + COUNTING_TIME.toNanos();
+        List<String> lines = new ArrayList<>();
+        List<Sample> serverSide = new ArrayList<>();
+        boolean isComplete = true;
+        for (List<ForeignKey> chain : chains()) {
+            ForeignKey last = chain.get(chain.size() - 1);
+            Sample sample = parents != null && System.nanoTime() - deadline < 0 ? sample(parents, chain) : null;
+            lines.add(plain(last.child()) + ": " + amount(sample) + " " + effect(last) + " (" + reference(last) + ")");
+            if (!isChildrenFirst || last.onDelete() == Rule.SET_NULL) {
+                isComplete &= sample != null && sample.parents() < SAMPLED_PARENTS && !sample.isCut();
+                if (sample != null && sample.largestFamily() > 0) {
+                    serverSide.add(sample);
+                }
+            }
+        }
+        transactions.connection().setAutoCommit(true);
+        long largest = serverSide.stream().mapToLong(Sample::largestFamily).sum();
+        String advice = isChildrenFirst ? "" : " --children-first deletes child rows in chunks.";
+        if (largest > CHUNK_ROWS) {
+            boolean isCut = serverSide.stream().anyMatch(Sample::isCut);
+            lines.add("Warning: deleting one row of " + plain(table) + " can change " + number(largest)
+                    + (isCut ? " or more" : "") + " other rows in one transaction, which freno cannot throttle."
+                    + advice);
+        } else if (!isComplete) {
+            lines.add("Not all child rows were counted. If a row of " + plain(table)
+                    + " has many, the server changes them in one transaction." + advice);
+        }
+        return lines;
+    }
+
+    /**
+     * The chains of foreign keys that lead from the job's table to a changed table, shortest first. Each foreign key
+     * ends one chain, which keeps the list short for cycles and for tables that many chains lead to.
+     */
+    private List<List<ForeignKey>> chains() throws SQLException {
+        Catalog catalog = Catalog.of(transactions.connection(), transactions.dialect());
+        List<List<ForeignKey>> chains = new ArrayList<>();
+        Set<String> visited = new HashSet<>(Set.of(catalog.fullName(table)));
+        Deque<List<ForeignKey>> open = new ArrayDeque<>(List.of(List.of()));
+        while (!open.isEmpty()) {
+            List<ForeignKey> above = open.remove();
+            String parent =
+                    above.isEmpty() ? table : above.get(above.size() - 1).child();
+            for (ForeignKey key : catalog.foreignKeysTo(parent)) {
+                if (isChildrenFirst || key.onDelete() != Rule.RESTRICT) {
+                    List<ForeignKey> chain = new ArrayList<>(above);
+                    chain.add(key);
+                    chains.add(chain);
+                    if (key.onDelete() != Rule.SET_NULL && visited.add(key.child())) {
+                        open.add(chain);
+                    }
+                }
+            }
+        }
+        return chains;
+    }
+
+    /** Null if the account may not read a table of the chain, or if the count takes longer than a chunk may. */
+    private @Nullable Sample sample(Parents parents, List<ForeignKey> chain) throws SQLException {
+        List<String> referenced = chain.get(0).parentColumns();
+        String sampled = "(SELECT " + list(parents.alias(), referenced) + " FROM " + parents.from() + " WHERE ("
+                + parents.where() + ") LIMIT " + SAMPLED_PARENTS + ") t0";
+        StringBuilder joins = new StringBuilder(sampled);
+        for (int level = 1; level <= chain.size(); level++) {
+            ForeignKey key = chain.get(level - 1);
+            joins.append(" JOIN ").append(key.child()).append(" t").append(level);
+            for (int i = 0; i < key.columns().size(); i++) {
+                joins.append(i == 0 ? " ON t" : " AND t").append(level).append('.');
+                joins.append(key.columns().get(i)).append(" = t").append(level - 1);
+                joins.append('.').append(key.parentColumns().get(i));
+            }
+        }
+        String sql = "SELECT (SELECT COUNT(*) FROM " + sampled + ") AS parents, COALESCE(SUM(size), 0) AS total,"
+                + " COALESCE(MAX(size), 0) AS largest FROM (SELECT COUNT(*) AS size FROM (SELECT "
+                + list("t0.", referenced) + " FROM " + joins + " LIMIT " + COUNTED_CHILDREN + ") children GROUP BY "
+                + list("children.", referenced) + ") families";
+        try {
+            transactions.begin(Sessions.Purpose.CHANGE, false);
+            Map<String, String> row = Sql.rows(transactions.connection(), sql).get(0);
+            return new Sample(number(row, "parents"), number(row, "total"), number(row, "largest"));
+        } catch (SQLException failed) {
+            return null;
+        } finally {
+            transactions.rollback();
+        }
+    }
+
+    private static String amount(@Nullable Sample sample) {
+        if (sample == null) {
+            return "an unknown number of rows";
+        }
+        if (sample.isCut()) {
+            return "at least " + number(sample.rows()) + " rows";
+        }
+        String rows = number(sample.rows()) + (sample.rows() == 1 ? " row" : " rows");
+        return sample.parents() < SAMPLED_PARENTS
+                ? rows
+                : rows + " for the first " + number(SAMPLED_PARENTS) + " matching rows";
+    }
+
+    private String effect(ForeignKey key) {
+        if (key.onDelete() == Rule.SET_NULL) {
+            return "will be updated by ON DELETE SET NULL or SET DEFAULT";
+        }
+        return isChildrenFirst ? "will be deleted first" : "will be deleted by ON DELETE CASCADE";
+    }
+
+    /** For example {@code order_id refers to orders}. */
+    private String reference(ForeignKey key) throws SQLException {
+        return String.join(", ", key.columns()).replace("`", "")
+                + (key.columns().size() == 1 ? " refers to " : " refer to ")
+                + plain(key.parent());
+    }
+
+    private static String list(String prefix, List<String> columns) {
+        return columns.stream().map(column -> prefix + column).collect(Collectors.joining(", "));
+    }
+
+    private static long number(Map<String, String> row, String column) {
+        return Long.parseLong(row.getOrDefault(column, ""));
+    }
+
+    private static String number(long value) {
+        return String.format(Locale.ROOT, "%,d", value);
+    }
+
+    private String plain(String quoted) throws SQLException {
+        return FamilyTable.nameOf(transactions.connection(), quoted);
+    }
+}

@@ -1,0 +1,398 @@
+package dev.freno.client.change.family;
+
+import dev.freno.client.change.family.FamilyTable.Link;
+import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.sql.TableKey.Column;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes rows that are locked and have been tested, with their families, from the leaves upwards, and never more rows in one
+ * transaction than a chunk has. The package's description has an example. Confined to a thread.
+ */
+public final class FamilyDeleter {
+    /** A family of up to this many rows is never split, even if a busy server has made the chunks smaller. */
+    private static final int SMALLEST_BUDGET = 100;
+
+    /** If so many transactions in a row are rolled back, the cause is the job itself and not another session. */
+    private static final int MOST_CONFLICTS = 5;
+
+    private static final String FOREIGN_KEY_VIOLATION = "23503";
+
+    private final Dialect dialect;
+    private final FamilyTable root;
+    private final TableKey key;
+    private final String from;
+    private final String alias;
+    private final String where;
+
+    /** For each table, the average size of its rows' families in the last transaction. */
+    private final Map<String, Double> familySizes = new HashMap<>();
+
+    private int conflicts;
+
+    /**
+     * @param key the unique key of the job's table
+     * @param from the job's table as the condition names it, such as {@code orders o}
+     * @param alias the prefix of its columns, such as {@code o.}; empty if there is none
+     * @param where the job's condition
+     */
+    public FamilyDeleter(Dialect dialect, FamilyTable root, TableKey key, String from, String alias, String where) {
+        this.where = where;
+        this.dialect = dialect;
+        this.root = root;
+        this.key = key;
+        this.from = from;
+        this.alias = alias;
+    }
+
+    /**
+     * What one transaction has deleted.
+     *
+     * @param rowsByTable the number of rows of each table, beginning with the job's table
+     * @param isFinished whether all parents are gone
+     */
+    public record Deleted(Map<String, Long> rowsByTable, boolean isFinished) {}
+
+    /**
+     * A row that can have children.
+     *
+     * @param key its key if it is a row of the job's table, and null otherwise
+     * @param references for each link of its table, the values that children refer to; null if one of them is NULL
+     */
+    private record Parent(@Nullable Key key, List<@Nullable Key> references) {}
+
+    /** @param parents the deleted rows, if their children were deleted before; empty for a leaf */
+    private record Deletion(FamilyTable table, Condition rows, List<Parent> parents) {}
+
+    /** Some parents, and the deletions that remove all of their descendants, in the order of execution. */
+    private static final class Batch {
+        final List<Parent> parents;
+        final List<Deletion> deletions = new ArrayList<>();
+
+        /** How many more rows fit into the transaction; negative if the batch is too large. */
+        long room;
+
+        Batch(List<Parent> parents, int budget) {
+            this.parents = parents;
+            this.room = (long) budget - parents.size();
+        }
+    }
+
+    /**
+     * Deletes as many whole families of a chunk as fit into the open transaction, or a part of one large family.
+     *
+     * @param parents at least one
+     * @param chunkSize how many rows of all tables together the transaction may delete
+     * @throws SQLTransientException if another session has interfered; the caller rolls back, and tries again
+     * @throws IllegalStateException if the same happens again and again
+     */
+    public Deleted delete(Connection connection, List<Key> parents, int chunkSize) throws SQLException {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        root.tables().forEach(table -> counts.put(table.name(), 0L));
+        try {
+            Deleted deleted = new Transaction(connection, Math.max(SMALLEST_BUDGET, chunkSize), counts).run(parents);
+            conflicts = 0;
+            return deleted;
+        } catch (SQLException failed) {
+            // Without a lock on its parent, a child can be inserted after its siblings were deleted.
+            if (FOREIGN_KEY_VIOLATION.equals(failed.getSQLState())
+                    && !root.canLockAll()
+                    && ++conflicts < MOST_CONFLICTS) {
+                throw new SQLTransientException("another session has added a child row", SqlFailure.CHANGED, failed);
+            }
+            throw failed;
+        }
+    }
+
+    private SQLTransientException conflict(String what) {
+        if (++conflicts >= MOST_CONFLICTS) {
+            throw new IllegalStateException("rolled back " + conflicts + " times in a row, because " + what
+                    + ". A trigger or a foreign key may cause that when a child row is deleted. Run the job without"
+                    + " --children-first, or delete the child rows with jobs of their own");
+        }
+        return new SQLTransientException(what, SqlFailure.CHANGED);
+    }
+
+    /** The statements of one call of {@link #delete}. */
+    private final class Transaction {
+        private final Connection connection;
+        private final int budget;
+        private final Map<String, Long> counts;
+
+        Transaction(Connection connection, int budget, Map<String, Long> counts) {
+            this.connection = connection;
+            this.budget = budget;
+            this.counts = counts;
+        }
+
+        Deleted run(List<Key> keys) throws SQLException {
+            List<Parent> parents = firstParents(keys, parentsThatShouldFit(root));
+            Batch batch = largestBatch(root, parents);
+            if (batch != null) {
+                execute(batch.deletions);
+                deleteParents(batch.parents);
+                return new Deleted(counts, batch.parents.size() == keys.size());
+            }
+            Parent parent = parents.get(0);
+            // A listed row can be meant although the job's earlier chunks have made its condition false.
+            boolean hasMatched = matches(parent);
+            deletePartOfFamily(root, parent);
+            if (hasMatched && !matches(parent)) {
+                throw conflict("the row " + parent.key() + " of " + root.name()
+                        + " stopped matching the condition while its children were deleted");
+            }
+            return new Deleted(counts, false);
+        }
+
+        private int parentsThatShouldFit(FamilyTable table) {
+            return (int) Math.max(1, budget / familySizes.getOrDefault(table.name(), 1.0));
+        }
+
+        /** In the order of the key, so that the next transaction continues the family that this one has begun. */
+        private List<Parent> firstParents(List<Key> keys, int limit) throws SQLException {
+            TableKey aliased = key.of("p.");
+            Condition rows = aliased.condition(new ChunkRows.Listed(keys));
+            String sql = "SELECT " + aliased.read() + ", " + references(root, "p.") + " FROM " + key.table()
+                    + " p WHERE " + rows.sql() + " ORDER BY " + String.join(", ", aliased.names()) + " LIMIT " + limit;
+            List<Parent> parents =
+                    read(root, sql + root.lock(), rows, key.names().size());
+            if (parents.isEmpty()) {
+                throw conflict("the rows of " + root.name() + " were not found again");
+            }
+            return parents;
+        }
+
+        private boolean matches(Parent parent) throws SQLException {
+            Condition row = key.of(alias).condition(listed(List.of(parent)));
+            return Sql.countUpTo(connection, from, new Condition("(" + where + ")", List.of()).and(row), 1) > 0;
+        }
+
+        /** Locks rows below the job's table, so that nobody adds children to them or gives them another parent. */
+        private List<Parent> lockRows(FamilyTable table, Condition rows, long limit) throws SQLException {
+            String sql = "SELECT " + references(table, "") + " FROM " + table.target() + " WHERE " + rows.sql()
+                    + " LIMIT " + limit + table.lock();
+            return read(table, sql, rows, 0);
+        }
+
+        private List<Parent> read(FamilyTable table, String sql, Condition rows, int keyColumns) throws SQLException {
+            List<Parent> parents = new ArrayList<>();
+            try (PreparedStatement statement =
+                            Sql.prepare(connection, sql, rows.values().toArray());
+                    ResultSet row = statement.executeQuery()) {
+                while (row.next()) {
+                    List<@Nullable Key> references = new ArrayList<>();
+                    int position = keyColumns + 1;
+                    for (Link link : table.links()) {
+                        references.add(TableKey.readValues(row, position, link.parentColumns()));
+                        position += link.parentColumns().size();
+                    }
+                    parents.add(new Parent(keyColumns == 0 ? null : key.key(row), references));
+                }
+            }
+            return parents;
+        }
+
+        /** The first of these parents whose families fit into the transaction; null if not even one family fits. */
+        private @Nullable Batch largestBatch(FamilyTable table, List<Parent> parents) throws SQLException {
+            for (int size = parents.size(); size > 0; size /= 2) {
+                Batch batch = new Batch(parents.subList(0, size), budget);
+                addDescendants(table, batch.parents, batch);
+                if (batch.room >= 0) {
+                    familySizes.put(table.name(), (budget - batch.room) / (double) size);
+                    return batch;
+                }
+            }
+            familySizes.put(table.name(), (double) budget);
+            return null;
+        }
+
+        /** Stops reading as soon as the batch is too large. */
+        private void addDescendants(FamilyTable table, List<Parent> parents, Batch batch) throws SQLException {
+            for (int i = 0; i < table.links().size() && batch.room >= 0; i++) {
+                FamilyTable child = table.links().get(i).child();
+                Condition children = childrenOf(table, i, parents);
+                if (children == null) {
+                    continue;
+                }
+                if (child.links().isEmpty()) {
+                    batch.room -= Sql.countUpTo(connection, child.target(), children, batch.room + 1);
+                    batch.deletions.add(new Deletion(child, children, List.of()));
+                    continue;
+                }
+                List<Parent> rows = lockRows(child, children, batch.room + 1);
+                batch.room -= rows.size();
+                if (!rows.isEmpty() && batch.room >= 0) {
+                    addDescendants(child, rows, batch);
+                    batch.deletions.add(new Deletion(child, children.and(identify(child, rows)), rows));
+                }
+            }
+        }
+
+        /** Deletes at least one and at most a chunk of the descendants of a row. */
+        private void deletePartOfFamily(FamilyTable table, Parent parent) throws SQLException {
+            for (int i = 0; i < table.links().size(); i++) {
+                Condition children = childrenOf(table, i, List.of(parent));
+                if (children != null && deleteSome(table.links().get(i).child(), children)) {
+                    return;
+                }
+            }
+            throw conflict("no child row of " + table.name() + " could be deleted");
+        }
+
+        /** Deletes up to a chunk of these rows and their descendants, and returns whether there were any. */
+        private boolean deleteSome(FamilyTable table, Condition rows) throws SQLException {
+            if (table.links().isEmpty()) {
+                return deleteUpToBudget(table, rows) > 0;
+            }
+            List<Parent> parents = lockRows(table, rows, parentsThatShouldFit(table));
+            if (parents.isEmpty()) {
+                return false;
+            }
+            if (parents.stream().anyMatch(FamilyDeleter::isUnreferable)) {
+                // These rows have no children, and no value that would tell them apart.
+                return deleteUpToBudget(table, rows.and(unreferable(table))) > 0;
+            }
+            Batch batch = largestBatch(table, parents);
+            if (batch == null) {
+                deletePartOfFamily(table, parents.get(0));
+            } else {
+                batch.deletions.add(new Deletion(table, rows.and(identify(table, batch.parents)), batch.parents));
+                execute(batch.deletions);
+            }
+            return true;
+        }
+
+        private int deleteUpToBudget(FamilyTable table, Condition rows) throws SQLException {
+            // PostgreSQL has no DELETE … LIMIT. Each partition numbers its rows by itself, hence tableoid.
+            String sql = dialect instanceof PostgreSqlDialect
+                    ? "WITH freno_rows AS (SELECT tableoid AS part, ctid AS address FROM " + table.target() + " WHERE "
+                            + rows.sql() + " LIMIT " + budget + ") DELETE FROM " + table.target()
+                            + " WHERE ctid = ANY (ARRAY(SELECT address FROM freno_rows))"
+                            + " AND ((tableoid, ctid) IN (SELECT * FROM freno_rows)) IS TRUE"
+                    : "DELETE FROM " + table.target() + " WHERE " + rows.sql() + " LIMIT " + budget;
+            return delete(table, sql, rows);
+        }
+
+        private void execute(List<Deletion> deletions) throws SQLException {
+            for (Deletion deletion : deletions) {
+                FamilyTable table = deletion.table();
+                Condition rows = deletion.rows();
+                if (delete(table, "DELETE FROM " + table.target() + " WHERE " + rows.sql(), rows)
+                        < deletion.parents().size()) {
+                    requireGone(table, deletion.parents());
+                }
+            }
+        }
+
+        /** A row that two foreign keys lead to is gone already. A row that still exists must keep its children. */
+        private void requireGone(FamilyTable table, List<Parent> parents) throws SQLException {
+            List<Parent> referable =
+                    parents.stream().filter(parent -> !isUnreferable(parent)).toList();
+            if (!referable.isEmpty() && Sql.countUpTo(connection, table.target(), identify(table, referable), 1) > 0) {
+                throw conflict("a row of " + table.name() + " stayed after its children were deleted");
+            }
+        }
+
+        private void deleteParents(List<Parent> parents) throws SQLException {
+            Condition rows = key.condition(listed(parents));
+            String sql = "DELETE FROM " + key.table() + " WHERE " + rows.sql();
+            if (delete(root, sql, rows) < parents.size()) {
+                throw conflict("a row of " + root.name() + " stayed after its children were deleted");
+            }
+        }
+
+        private int delete(FamilyTable table, String sql, Condition rows) throws SQLException {
+            int deleted = Sql.execute(connection, sql, rows.values().toArray());
+            counts.merge(table.name(), (long) deleted, Long::sum);
+            return deleted;
+        }
+    }
+
+    /** The condition for the rows that refer to these parents through one link; null if no row can. */
+    private @Nullable Condition childrenOf(FamilyTable table, int link, List<Parent> parents) {
+        List<Key> references = parents.stream()
+                .map(parent -> parent.references().get(link))
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        return references.isEmpty()
+                ? null
+                : dialect.listed(table.links().get(link).childColumns(), references);
+    }
+
+    /** The condition for these rows by the values that their children refer to, so the table needs no primary key. */
+    private Condition identify(FamilyTable table, List<Parent> rows) {
+        List<Condition> alternatives = new ArrayList<>();
+        List<Parent> remaining = new ArrayList<>(rows);
+        for (int i = 0; i < table.links().size(); i++) {
+            int link = i;
+            Set<Key> references = new LinkedHashSet<>();
+            remaining.removeIf(row -> {
+                Key reference = row.references().get(link);
+                if (reference != null) {
+                    references.add(reference);
+                }
+                return reference != null;
+            });
+            if (!references.isEmpty()) {
+                alternatives.add(dialect.listed(table.links().get(link).parentColumns(), List.copyOf(references)));
+            }
+        }
+        if (!remaining.isEmpty()) {
+            alternatives.add(unreferable(table));
+        }
+        return Condition.anyOf(alternatives);
+    }
+
+    /** Whether each key of the row that a child could refer to contains a NULL. */
+    private static boolean isUnreferable(Parent row) {
+        return row.references().stream().allMatch(Objects::isNull);
+    }
+
+    /** The condition for the rows for which {@link #isUnreferable} is true. */
+    private static Condition unreferable(FamilyTable table) {
+        String sql = table.links().stream()
+                .map(link -> link.parentColumns().stream()
+                        .map(column -> column.name() + " IS NULL")
+                        .collect(Collectors.joining(" OR ", "(", ")")))
+                .distinct()
+                .collect(Collectors.joining(" AND ", "(", ")"));
+        return new Condition(sql, List.of());
+    }
+
+    /** The expressions that read {@link Parent#references}. */
+    private static String references(FamilyTable table, String alias) {
+        return table.links().stream()
+                .flatMap(link -> link.parentColumns().stream())
+                .map(column -> column.of(alias))
+                .map(Column::read)
+                .collect(Collectors.joining(", "));
+    }
+
+    private static ChunkRows listed(List<Parent> parents) {
+        return new ChunkRows.Listed(parents.stream()
+                .map(parent -> Objects.requireNonNull(parent.key()))
+                .toList());
+    }
+}

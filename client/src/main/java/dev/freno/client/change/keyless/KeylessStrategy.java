@@ -1,0 +1,48 @@
+package dev.freno.client.change.keyless;
+
+import dev.freno.client.change.chunk.ChunkWriter;
+import dev.freno.client.change.chunk.Chunker;
+import dev.freno.client.change.chunk.StatementWriter;
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangePlan.Matching;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Index;
+import dev.freno.client.change.sql.IndexAccess;
+import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.sql.Transactions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/** The chunker and the writer for a table without a unique key. Confined to a thread. */
+public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
+    /** Searches by an index replace the pass if the table has at least so many times as many rows as the index finds. */
+    private static final int FEW = 4;
+
+    /** Queries the catalog and the query planner. */
+    public static KeylessStrategy of(Transactions transactions, ChangePlan plan) throws SQLException {
+        Connection connection = transactions.connection();
+        Dialect dialect = transactions.dialect();
+        TableKey key = plan.key();
+        String table = key.table();
+        List<Index> indexes = IndexPass.candidates(Index.readAll(connection, dialect, table));
+        Matching matching = plan.matching();
+        if (matching == null) {
+            return new KeylessStrategy(
+                    new KeylessCopyChunker(transactions, key, indexes), new StatementWriter(plan, plan.statements()));
+        }
+        MatchingRows rows = new MatchingRows(matching.from(), matching.alias(), matching.where());
+        List<String> movedColumns = matching.move() == null ? List.of() : dialect.columns(connection, table);
+        RowLocator locator = dialect instanceof PostgreSqlDialect
+                ? new PageLocator(connection, dialect, table, rows)
+                : new IndexLocator(dialect, key, rows, indexes, movedColumns);
+        String select = "SELECT * FROM " + matching.from() + " WHERE (" + matching.where() + ")";
+        IndexAccess access = dialect.indexAccess(connection, table, matching.alias(), select);
+        long tableRows = key.estimatedRows(connection);
+        boolean hasPass = access == null || access.estimatedRows() > tableRows / FEW;
+        return new KeylessStrategy(
+                new KeylessDeleteChunker(transactions, locator, rows, hasPass, tableRows),
+                new KeylessWriter(dialect, plan, matching, locator));
+    }
+}

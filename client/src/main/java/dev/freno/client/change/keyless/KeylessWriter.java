@@ -1,0 +1,74 @@
+package dev.freno.client.change.keyless;
+
+import dev.freno.client.change.chunk.ChunkWriter;
+import dev.freno.client.change.chunk.StatementWriter;
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.ChangePlan.Matching;
+import dev.freno.client.change.sql.ChunkRows.Selected;
+import dev.freno.client.change.sql.Dialect;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * Deletes or moves at most a chunk of the matching rows among some candidates. Without a unique key, any number of rows
+ * can be candidates, so the same candidates come again until none of them matches.
+ */
+final class KeylessWriter implements ChunkWriter {
+    private final Dialect dialect;
+    private final ChangePlan plan;
+    private final Matching matching;
+    private final RowLocator locator;
+    private final StatementWriter statements;
+
+    KeylessWriter(Dialect dialect, ChangePlan plan, Matching matching, RowLocator locator) {
+        this.dialect = dialect;
+        this.plan = plan;
+        this.matching = matching;
+        this.locator = locator;
+        this.statements = new StatementWriter(plan, plan.statements());
+    }
+
+    /**
+     * The two statements of a move must see the same rows. And a cascade must not delete a child that was added after
+     * the condition was tested, which PostgreSQL prevents only in {@code REPEATABLE READ}.
+     */
+    @Override
+    public boolean needsOneSnapshot() {
+        return matching.move() != null
+                || (matching.hasChildren() && matching.analysis().readsOtherRows());
+    }
+
+    @Override
+    public Result write(Connection connection, Request request) throws SQLException {
+        long began = System.nanoTime();
+        RowLocator.Portion portion = locator.portion(connection, (Selected) request.rows(), request.size());
+        Selected chosen = portion.rows();
+        if (chosen == null) {
+            return Result.of(0, plan.zeroCounts(), System.nanoTime() - began);
+        }
+        Request exact = new Request(chosen, Long.MAX_VALUE, request.size(), null);
+        Result result = matching.move() == null ? statements.write(connection, exact) : move(connection, exact);
+        // If a trigger keeps all chosen rows, the same rows would be chosen again. The final search reports them.
+        boolean isComplete = portion.isAll() || result.changed() == 0 || result.changed() < chosen.limit();
+        return new Result(result.changed(), result.tables(), System.nanoTime() - began, 0, List.of(), null, isComplete);
+    }
+
+    private Result move(Connection connection, Request request) throws SQLException {
+        String table = plan.key().table();
+        long deletedBefore = dialect.rowsDeletedBySession(connection);
+        Result result = statements.write(connection, request);
+        long copied = result.changed();
+        long deleted = result.tables().get(result.tables().size() - 1).rows();
+        if (deleted != copied) {
+            throw new IllegalStateException("rolled back: " + copied + " rows of " + table.replace("`", "")
+                    + " were copied, but " + deleted + " deleted. A trigger or row level security keeps the others");
+        }
+        long deletedInAll = dialect.rowsDeletedBySession(connection) - deletedBefore;
+        if (deletedInAll > deleted && deletedInAll > deleted * dialect.deletesPerRow(connection, table)) {
+            throw new IllegalStateException("rolled back: a trigger deletes further rows when one of "
+                    + table.replace("`", "") + " is moved, and these would have no copy");
+        }
+        return result;
+    }
+}

@@ -1,0 +1,53 @@
+package dev.freno.client.change.keyless;
+
+import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.TableKey.Column;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows that match the condition of a delete or a move.
+ *
+ * <p>Immutable.
+ *
+ * @param from the table as the condition names it, such as {@code orders o}
+ * @param alias the prefix of its columns, such as {@code o.}; empty if there is none
+ */
+record MatchingRows(String from, String alias, String where) {
+    static final ChunkRows.Selected WHOLE_TABLE = new ChunkRows.Selected(alias -> Condition.TRUE, 0);
+
+    /** The condition for the matching rows among some rows. */
+    Condition among(ChunkRows.Selected rows) {
+        return new Condition("(" + where + ")", List.of()).and(rows.condition().apply(alias));
+    }
+
+    /** Reads some columns of up to {@code limit} matching rows. Without columns, each row is an empty list. */
+    List<List<@Nullable String>> read(Connection connection, List<Column> columns, ChunkRows.Selected rows, int limit)
+            throws SQLException {
+        Condition condition = among(rows);
+        String sql = "SELECT 1"
+                + columns.stream().map(column -> ", " + column.of(alias).read()).collect(Collectors.joining())
+                + " FROM " + from + " WHERE " + condition.sql() + " LIMIT " + limit;
+        List<List<@Nullable String>> found = new ArrayList<>();
+        try (PreparedStatement statement =
+                        Sql.prepare(connection, sql, condition.values().toArray());
+                ResultSet row = statement.executeQuery()) {
+            while (row.next()) {
+                List<@Nullable String> values = new ArrayList<>(columns.size());
+                for (Column column : columns) {
+                    values.add(column.value(row, values.size() + 2));
+                }
+                found.add(values);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,126 @@
+package dev.freno.client.change.keyless;
+
+import dev.freno.client.change.sql.ChunkRows.Selected;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.TableKey.Column;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locates the rows of a PostgreSQL table by {@code ctid}. A position is the number of a page. Each partition numbers
+ * its pages from 0, so a range covers the same pages of all partitions, and a location includes {@code tableoid}.
+ *
+ * <p>Immutable.
+ */
+final class PageLocator implements RowLocator {
+    private static final Column PARTITION = systemColumn("tableoid", "oid");
+    private static final Column ADDRESS = systemColumn("ctid", "tid");
+
+    /** Begins a position, which is shown to people as an encoded key: {@code page 20}. */
+    private static final String PAGE = "page+";
+
+    /** Older versions read the whole table for a range of {@code ctid}. */
+    private static final int SCANS_RANGES = 14;
+
+    /** For a partition that was never analyzed, 100 rows for each page are assumed. */
+    private static final String PARTITIONS = """
+            WITH RECURSIVE part (id) AS (
+              SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+            SELECT id::regclass::text AS name, relkind,
+              pg_relation_size(id) / current_setting('block_size')::int AS pages,
+              CASE WHEN relpages > 0 AND reltuples > 0 THEN ceil(reltuples / relpages) ELSE 100 END AS density
+            FROM part JOIN pg_class ON oid = id WHERE relkind <> 'p'""";
+
+    private final Dialect dialect;
+    private final MatchingRows matching;
+    private final List<Partition> partitions;
+
+    private record Partition(long pages, long rowsPerPage) {}
+
+    /** @throws IllegalArgumentException if the table or one of its partitions is not stored on this server */
+    PageLocator(Connection connection, Dialect dialect, String table, MatchingRows matching) throws SQLException {
+        this.dialect = dialect;
+        this.matching = matching;
+        this.partitions = Sql.rows(connection, PARTITIONS, table).stream()
+                .map(PageLocator::partition)
+                .toList();
+    }
+
+    private static Partition partition(Map<String, String> row) {
+        if (!"r".equals(row.get("relkind"))) {
+            throw new IllegalArgumentException(row.get("name")
+                    + " has no key, and is no ordinary table, so its rows have no ctid by which freno could find them");
+        }
+        return new Partition(
+                Long.parseLong(row.getOrDefault("pages", "")), Long.parseLong(row.getOrDefault("density", "")));
+    }
+
+    private static Column systemColumn(String name, String type) {
+        return new Column(name, "CAST(%s AS text)", type, Types.VARCHAR, Map.of(), true, false);
+    }
+
+    @Override
+    public String end(Connection connection) throws SQLException {
+        long pages = partitions.stream().mapToLong(Partition::pages).max().orElse(0);
+        return pages == 0 || connection.getMetaData().getDatabaseMajorVersion() < SCANS_RANGES
+                ? ""
+                : Long.toString(pages);
+    }
+
+    @Override
+    public Range range(Connection connection, @Nullable String after, String end, int size) {
+        long first = after == null ? 0 : Long.parseLong(after.substring(PAGE.length()));
+        long rowsPerPage = Math.max(
+                1,
+                partitions.stream()
+                        .filter(partition -> partition.pages() > first)
+                        .mapToLong(Partition::rowsPerPage)
+                        .sum());
+        long next = Math.min(Long.parseLong(end), first + Math.max(1, size / rowsPerPage));
+        Selected rows = new Selected(
+                alias -> new Condition(
+                        "(" + alias + "ctid >= '(" + first + ",0)' AND " + alias + "ctid < '(" + next + ",0)')",
+                        List.of()),
+                0);
+        return new Range(rows, PAGE + next, (next - first) * rowsPerPage, next == Long.parseLong(end));
+    }
+
+    @Override
+    public List<Column> locationColumns() {
+        return List.of(PARTITION, ADDRESS);
+    }
+
+    /** The first comparison lets the server fetch the rows directly. {@code IS TRUE} keeps the second one a filter. */
+    @Override
+    public Selected at(List<List<@Nullable String>> locations) {
+        List<Key> pairs = locations.stream()
+                .map(location -> new Key(
+                        List.of(Objects.requireNonNull(location.get(0)), Objects.requireNonNull(location.get(1)))))
+                .toList();
+        List<Key> addresses =
+                pairs.stream().map(pair -> new Key(pair.parts().subList(1, 2))).toList();
+        return new Selected(
+                alias -> {
+                    Condition exact = dialect.listed(List.of(PARTITION.of(alias), ADDRESS.of(alias)), pairs);
+                    return dialect.listed(List.of(ADDRESS.of(alias)), addresses)
+                            .and(new Condition("(" + exact.sql() + ") IS TRUE", exact.values()));
+                },
+                0);
+    }
+
+    @Override
+    public Portion portion(Connection connection, Selected rows, int size) throws SQLException {
+        List<List<@Nullable String>> found = matching.read(connection, locationColumns(), rows, size + 1);
+        return found.isEmpty()
+                ? new Portion(null, true)
+                : new Portion(at(found.subList(0, Math.min(size, found.size()))), found.size() <= size);
+    }
+}

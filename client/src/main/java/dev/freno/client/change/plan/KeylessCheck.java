@@ -1,0 +1,129 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.Catalog;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Index;
+import dev.freno.client.change.sql.PostgreSqlDialect;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Sql.Condition;
+import dev.freno.client.change.sql.Template;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Refuses the jobs that cannot be done safely on a table without a unique key. What remains is a delete or a move that
+ * judges each row by itself, and a copy along an index.
+ */
+final class KeylessCheck {
+    /** MySQL may read a table of this size again for each chunk of a delete. */
+    private static final int SMALL_TABLE = 100_000;
+
+    /** MySQL may read so many rows with one value of an index again for each chunk of a move. */
+    private static final int SMALL_GROUP = 10_000;
+
+    private static final String ADD_KEY = "Add a primary key, or a unique key whose columns are NOT NULL";
+
+    private final Connection connection;
+    private final Dialect dialect;
+    private final ChangePlan plan;
+    private final String table;
+
+    KeylessCheck(Connection connection, Dialect dialect, ChangePlan plan) {
+        this.connection = connection;
+        this.dialect = dialect;
+        this.plan = plan;
+        this.table = plan.key().table();
+    }
+
+    /** @throws IllegalArgumentException with the reason, and what would make the job possible */
+    void check() throws SQLException {
+        if (Catalog.of(connection, dialect).isView(table)) {
+            throw new IllegalArgumentException(
+                    table.replace("`", "") + " is a view, which has no key. Name the table whose rows are to change");
+        }
+        List<Index> indexes = Index.readAll(connection, dialect, table).stream()
+                .filter(index -> !index.rangeColumns().isEmpty())
+                .toList();
+        ChangePlan.Matching matching = plan.matching();
+        if (matching == null) {
+            checkCopy(indexes);
+            return;
+        }
+        if (!matching.isGone()) {
+            throw refusal("freno could not tell which rows it has updated", ADD_KEY);
+        }
+        if (!plan.reason().isEmpty()) {
+            throw refusal("freno cannot list the rows that match, which it must because " + plan.reason(), ADD_KEY);
+        }
+        if (matching.analysis().readsOwnTable() || matching.analysis().usesChance()) {
+            String cause = matching.analysis().usesChance() ? "depends on chance" : "reads the table a second time";
+            throw refusal(
+                    "freno cannot list the rows that match, which it must because the condition " + cause, ADD_KEY);
+        }
+        Move move = matching.move();
+        if (move != null && !move.cascades().isEmpty()) {
+            throw refusal("freno cannot make sure that a moved row has no children", ADD_KEY);
+        }
+        if (!(dialect instanceof PostgreSqlDialect)) {
+            checkLimit();
+            checkCost(indexes, matching);
+        }
+    }
+
+    private void checkCopy(List<Index> indexes) {
+        Template first = plan.statements().get(0);
+        boolean isCopy = plan.statements().size() == 1
+                && first.parts().size() == 1
+                && first.changed().isEmpty()
+                && first.chunks().stream()
+                        .allMatch(chunk -> first.tokens.get(chunk).group() < 0)
+                && first.has(Set.of("INSERT", "REPLACE"));
+        if (!isCopy) {
+            throw refusal(
+                    "freno can only run a DELETE of its rows, a move, or one INSERT … SELECT with {chunk} in its"
+                            + " outermost query",
+                    ADD_KEY);
+        }
+        if (indexes.isEmpty()) {
+            throw refusal(
+                    "a copy must go along an index, and it has none that sorts its rows",
+                    "Create an index on columns that no session updates");
+        }
+    }
+
+    /** MySQL has no {@code LIMIT} in the form of {@code DELETE} that is meant for several tables. */
+    private void checkLimit() {
+        Template delete = plan.statements().get(plan.statements().size() - 1);
+        int from = delete.find(0, "FROM");
+        boolean namesTargets = from > 1 && !delete.isKeyword(from - 1, Set.of("LOW_PRIORITY", "QUICK", "IGNORE"));
+        if (namesTargets || delete.find(0, "USING") < delete.tokens.size()) {
+            throw refusal(
+                    "freno must add a LIMIT, which this form of DELETE does not allow",
+                    "Begin the statement with DELETE FROM " + table.replace("`", "") + " WHERE");
+        }
+    }
+
+    private void checkCost(List<Index> indexes, ChangePlan.Matching matching) throws SQLException {
+        boolean isMove = matching.move() != null;
+        long values = indexes.stream().mapToLong(Index::distinctValues).max().orElse(0);
+        if (isMove
+                ? dialect.estimatedRows(connection, table) / Math.max(1, values) <= SMALL_GROUP
+                : !indexes.isEmpty()) {
+            return;
+        }
+        String matchingRows = "SELECT * FROM " + matching.from() + " WHERE (" + matching.where() + ")";
+        if (Sql.countUpTo(connection, table, Condition.TRUE, SMALL_TABLE + 1L) > SMALL_TABLE
+                && (isMove || dialect.indexAccess(connection, table, matching.alias(), matchingRows) == null)) {
+            throw refusal(
+                    "freno must go along an index, and it has none that divides its rows into small groups",
+                    "Create an index, at best on the columns of the condition");
+        }
+    }
+
+    private IllegalArgumentException refusal(String consequence, String advice) {
+        return new IllegalArgumentException(
+                table.replace("`", "") + " has no primary key, so " + consequence + ". " + advice);
+    }
+}

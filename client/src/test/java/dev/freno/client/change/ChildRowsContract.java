@@ -1,0 +1,231 @@
+package dev.freno.client.change;
+
+import static dev.freno.client.change.BusyDatabase.finish;
+import static dev.freno.client.change.BusyDatabase.firstChunk;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.TableCount;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Deletes of rows that other tables refer to, with and without {@code --children-first}. */
+interface ChildRowsContract {
+    BusyDatabase database();
+
+    /**
+     * Creates 20 tenants. Tenant 1 has 400 orders, of which the first has 600 items and the others one. Each other
+     * tenant has 3 orders with one item. Items have no key, and refer to their order by two columns.
+     */
+    private void createTenants(String onDelete) throws SQLException {
+        database()
+                .sql(
+                        "CREATE TABLE tenants (id INT PRIMARY KEY, closed BOOLEAN)",
+                        "CREATE TABLE orders (tenant INT NOT NULL, code VARCHAR(9) NOT NULL, UNIQUE (tenant, code),"
+                                + " FOREIGN KEY (tenant) REFERENCES tenants (id) " + onDelete + ")",
+                        "CREATE TABLE items (tenant INT, code VARCHAR(9),"
+                                + " FOREIGN KEY (tenant, code) REFERENCES orders (tenant, code) " + onDelete + ")",
+                        "CREATE TABLE notes (id INT PRIMARY KEY, tenant INT,"
+                                + " FOREIGN KEY (tenant) REFERENCES tenants (id) ON DELETE SET NULL)",
+                        "INSERT INTO tenants SELECT n, n <= 10 FROM numbers WHERE n <= 20",
+                        "INSERT INTO orders SELECT id, CONCAT('o', n) FROM tenants, numbers"
+                                + " WHERE n <= CASE WHEN id = 1 THEN 400 ELSE 3 END",
+                        "INSERT INTO items SELECT tenant, code FROM orders",
+                        "INSERT INTO items SELECT 1, 'o1' FROM numbers WHERE n < 600",
+                        "INSERT INTO notes SELECT id, id FROM tenants");
+    }
+
+    private ChangeJob childrenFirst(String table, String where, Sessions sessions) {
+        Task task = new Task.Delete(table, where, null);
+        ChangeJob.Options options = new ChangeJob.Options(
+                "job " + task.hashCode(), System.nanoTime(), Duration.ofMillis(50), BusyDatabase.CHUNK_ROWS, true);
+        return new ChangeJob(task, options, sessions, database().notices::add);
+    }
+
+    private ChangeJob childrenFirst(String table, String where) {
+        return childrenFirst(table, where, database()::connect);
+    }
+
+    private long familyRows() throws SQLException {
+        return database()
+                .count("(SELECT 1 FROM tenants UNION ALL SELECT 1 FROM orders"
+                        + " UNION ALL SELECT 1 FROM items) family");
+    }
+
+    private void assertOnlyOpenTenantsAreLeft() throws SQLException {
+        BusyDatabase db = database();
+        assertThat(db.count("tenants")).isEqualTo(10).isEqualTo(db.count("tenants WHERE NOT closed"));
+        assertThat(db.count("orders")).isEqualTo(30);
+        assertThat(db.count("items")).isEqualTo(30);
+        assertThat(db.count("notes WHERE tenant IS NULL")).isEqualTo(10);
+    }
+
+    /** "1 rows deleted" was one transaction with all children of the row, and nothing had mentioned them. */
+    @Test
+    default void children_whenCascadesReachOtherTables_areNamedBeforeTheFirstChunk() throws SQLException {
+        createTenants("ON DELETE CASCADE");
+
+        database().run(new Task.Delete("tenants", "closed", null)).next();
+
+        assertThat(database().notices)
+                .contains(
+                        "orders: 427 rows will be deleted by ON DELETE CASCADE (tenant refers to tenants)",
+                        "items: 1,026 rows will be deleted by ON DELETE CASCADE (tenant, code refer to orders)")
+                .anyMatch(line -> line.startsWith("notes: 10 rows will be updated"))
+                .anyMatch(line -> line.startsWith("Warning: deleting one row of tenants can change 1,400 other rows")
+                        && line.contains("--children-first"));
+        assertThat(database().count("tenants")).isEqualTo(20);
+    }
+
+    /** The job is stopped and resumed after every few chunks. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "ON DELETE CASCADE"})
+    default void childrenFirst_whenAFamilyIsLarge_splitsOnlyThatFamily(String onDelete) throws SQLException {
+        createTenants(onDelete);
+        Step.Done done = null;
+
+        while (done == null || !done.isLast()) {
+            try (ChangeJob job = childrenFirst("tenants", "closed")) {
+                for (int chunk = 0; chunk < 9 && (done == null || !done.isLast()); chunk++) {
+                    long before = familyRows();
+                    done = firstChunk(job);
+                    assertThat(before - familyRows()).isLessThanOrEqualTo(BusyDatabase.CHUNK_ROWS);
+                    assertThat(database().count("items WHERE tenant > 1"))
+                            .isEqualTo(3 * database().count("tenants WHERE id > 1"));
+                }
+            }
+        }
+
+        assertOnlyOpenTenantsAreLeft();
+        assertThat(done.tables())
+                .containsExactly(
+                        new TableCount("tenants", TableCount.Action.DELETED, 10),
+                        new TableCount("orders", TableCount.Action.DELETED, 427),
+                        new TableCount("items", TableCount.Action.DELETED, 1_026));
+    }
+
+    @Test
+    default void childrenFirst_whenAParentStopsMatching_keepsTheRestOfItsFamily() throws SQLException {
+        BusyDatabase db = database();
+        createTenants("");
+        try (ChangeJob job = childrenFirst("tenants", "closed")) {
+            firstChunk(job);
+            db.sql("UPDATE tenants SET closed = FALSE WHERE id IN (1, 10)");
+            long items = db.count("items WHERE tenant = 1");
+
+            finish(job);
+
+            assertThat(db.count("items WHERE tenant = 1")).isEqualTo(items).isGreaterThan(800);
+            assertThat(db.count("items WHERE tenant = 10")).isEqualTo(3);
+            assertThat(db.count("tenants")).isEqualTo(12);
+        }
+    }
+
+    /** PostgreSQL allows {@code FOR UPDATE} only to an account that may update the table. */
+    @Test
+    default void childrenFirst_whenTheAccountMayNotUpdate_deletesAll() throws SQLException {
+        createTenants("");
+        for (String table : List.of("tenants", "orders", "items")) {
+            database().sql("GRANT SELECT, DELETE ON " + table + " TO busy_job");
+        }
+
+        try (ChangeJob job = childrenFirst("tenants", "closed", database().as(BusyDatabase.JOB))) {
+            finish(job);
+        }
+
+        assertOnlyOpenTenantsAreLeft();
+    }
+
+    /** Parts can be reached in two ways, have no key, and many of them have no serial number to refer to. */
+    @Test
+    default void childrenFirst_whenKeysAreNullableAndPathsMeet_deletesEachRowOnce() throws SQLException {
+        BusyDatabase db = database();
+        db.sql(
+                "CREATE TABLE makers (id BIGINT PRIMARY KEY)",
+                "CREATE TABLE parts (serial INT UNIQUE, maker BIGINT, seller BIGINT,"
+                        + " FOREIGN KEY (maker) REFERENCES makers (id), FOREIGN KEY (seller) REFERENCES makers (id))",
+                "CREATE TABLE repairs (part INT, FOREIGN KEY (part) REFERENCES parts (serial))",
+                "INSERT INTO makers VALUES (1), (2), (3)",
+                "INSERT INTO parts SELECT NULLIF(n % 2, 0) * n, CASE WHEN n <= 600 THEN 1 WHEN n <= 610 THEN 2 ELSE 3 END,"
+                        + " CASE WHEN n <= 620 THEN 2 END FROM numbers",
+                "INSERT INTO repairs SELECT serial FROM parts WHERE serial IS NOT NULL");
+
+        try (ChangeJob job = childrenFirst("makers", "id < 3")) {
+            assertThat(finish(job).tables()).extracting(TableCount::rows).containsExactly(2L, 620L, 310L);
+        }
+
+        assertThat(db.count("parts")).isEqualTo(380);
+        assertThat(db.count("repairs")).isEqualTo(190);
+    }
+
+    @Test
+    default void childrenFirst_whenTheConditionDemandsThatChildrenAreMissing_deletesAll() throws SQLException {
+        createTenants("");
+        database().sql("INSERT INTO orders SELECT id, 'recent' FROM tenants WHERE NOT closed");
+
+        try (ChangeJob job = childrenFirst(
+                "tenants", "NOT EXISTS (SELECT 1 FROM orders o WHERE o.tenant = tenants.id AND o.code = 'recent')")) {
+            finish(job);
+        }
+
+        database().sql("DELETE FROM orders WHERE code = 'recent'");
+        assertOnlyOpenTenantsAreLeft();
+    }
+
+    /** Such a tenant would stop matching when a part of its family is gone, and would keep the rest. */
+    @Test
+    default void childrenFirst_whenTheConditionNeedsTheChildren_refuses() throws SQLException {
+        createTenants("");
+        long rows = familyRows();
+
+        for (String where : List.of(
+                "(SELECT COUNT(*) FROM items WHERE items.tenant = tenants.id) > 500",
+                "id IN (SELECT tenant FROM orders)",
+                "NOT (NOT EXISTS (SELECT 1 FROM orders WHERE tenant = tenants.id))",
+                "NOT EXISTS (SELECT 1 FROM orders WHERE tenant = tenants.id HAVING COUNT(*) < 9)",
+                "NOT EXISTS (SELECT 1 FROM orders o LEFT JOIN items i ON i.code = o.code WHERE i.code IS NULL)")) {
+            try (ChangeJob job = childrenFirst("tenants", where)) {
+                assertThatIllegalArgumentException()
+                        .as(where)
+                        .isThrownBy(() -> finish(job))
+                        .withMessageContaining("half deleted");
+            }
+        }
+
+        assertThat(familyRows()).isEqualTo(rows);
+    }
+
+    /** The average rises with each deleted tenant, so the job needs a key list. */
+    @Test
+    default void childrenFirst_whenTheConditionReadsOtherParents_deletesAsThePlainStatement() throws SQLException {
+        createTenants("");
+
+        try (ChangeJob job =
+                childrenFirst("tenants", "id < (SELECT a FROM (SELECT AVG(id) AS a FROM tenants) average)")) {
+            assertThat(finish(job).kept()).isZero();
+        }
+
+        assertOnlyOpenTenantsAreLeft();
+    }
+
+    @Test
+    default void childrenFirst_whenForeignKeysFormACycle_refuses() throws SQLException {
+        database()
+                .sql(
+                        "CREATE TABLE teams (id INT PRIMARY KEY, captain INT)",
+                        "CREATE TABLE players (id INT PRIMARY KEY, team INT, FOREIGN KEY (team) REFERENCES teams (id))",
+                        "ALTER TABLE teams ADD FOREIGN KEY (captain) REFERENCES players (id)");
+
+        try (ChangeJob job = childrenFirst("teams", "true")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(job::next)
+                    .withMessageContaining("cycle (teams → players → teams)");
+        }
+    }
+}

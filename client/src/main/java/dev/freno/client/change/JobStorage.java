@@ -43,7 +43,7 @@ record JobStorage(CheckpointStore store, String name, AfterStop afterStop, Strin
                     connection ->
                             JobsTable.prepare(connection, dialect, plan.key().table()));
             if (isCreated) {
-                notices.accept("Created the table freno_jobs, in which jobs keep their checkpoints.");
+                notices.accept(JobsTable.CREATED);
             }
         } catch (SQLException refused) {
             if (options.typedNanos() == null || SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {

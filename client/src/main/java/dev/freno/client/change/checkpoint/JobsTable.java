@@ -14,6 +14,9 @@ import java.util.List;
  * logical replication, nor the jobs of other roles.
  */
 public final class JobsTable {
+    /** The notice for the user after {@link #prepare} has created the table. */
+    public static final String CREATED = "Created the table freno_jobs, in which jobs keep their checkpoints.";
+
     private static final String NAME = "freno_jobs";
 
     private static final String CREATE = """

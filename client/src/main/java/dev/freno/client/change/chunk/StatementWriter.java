@@ -3,6 +3,7 @@ package dev.freno.client.change.chunk;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.RowChange;
 import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.Query;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.TableCount;
 import dev.freno.client.change.sql.Template;
@@ -13,7 +14,9 @@ import java.sql.SQLException;
 import java.sql.SQLTransientException;
 import java.sql.SQLWarning;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,7 @@ public final class StatementWriter implements ChunkWriter {
 
     private final ChangePlan plan;
     private final List<Template> statements;
+    private final Map<Integer, @Nullable TargetCounts> targetCounts = new HashMap<>();
 
     /** How many rows were in the largest chunk that had more than the chunker expected. */
     private long largestChunk;
@@ -50,6 +54,12 @@ public final class StatementWriter implements ChunkWriter {
         List<TableCount> counts = new ArrayList<>();
         for (int i = 0; i < statements.size(); i++) {
             Template statement = statements.get(i);
+            TargetCounts targets = targetCounts(connection, i);
+            if (targets != null) {
+                List<TableCount> before = targets.before(connection, plan.key(), request.rows());
+                counts.addAll(targets.after(before, execute(connection, statement, request.rows())));
+                continue;
+            }
             int changed = execute(connection, statement, request.rows());
             if (statement.is(0, "SET")) {
                 continue;
@@ -65,6 +75,17 @@ public final class StatementWriter implements ChunkWriter {
             counts.add(plan.count(i, changed));
         }
         return Result.of(counts.get(0).rows(), counts, System.nanoTime() - began);
+    }
+
+    /** Returns null unless a statement changes several tables, or one table under several aliases. */
+    private @Nullable TargetCounts targetCounts(Connection connection, int statement) throws SQLException {
+        if (!targetCounts.containsKey(statement)) {
+            Template sql = statements.get(statement);
+            boolean hasSeveralTargets = (sql.is(0, "DELETE") || sql.is(0, "UPDATE"))
+                    && new Query(sql, 0).targets().size() > 1;
+            targetCounts.put(statement, hasSeveralTargets ? new TargetCounts(connection, sql) : null);
+        }
+        return targetCounts.get(statement);
     }
 
     private int execute(Connection connection, Template statement, ChunkRows rows) throws SQLException {

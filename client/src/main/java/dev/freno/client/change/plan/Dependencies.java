@@ -215,11 +215,9 @@ public final class Dependencies {
                 }
             }
             if (!cause.isEmpty()) {
-                throw new IllegalArgumentException("""
-                        this reads %s, which %s can change, so the result would depend on the order of the rows. \
-                        Write --update %s --set … --where …, or --delete-from %3$s --where …, to note the rows first. \
-                        For new values, first write them into \
-                        a table of their own""".formatted(other, cause, shown(table)));
+                throw new IllegalArgumentException("this reads " + other + ", which " + cause
+                        + " can change, so the result would depend on the order of the rows."
+                        + " For new values, first write them into a table of their own");
             }
         }
     }

@@ -65,8 +65,10 @@ final class MoveCheck {
                         + ", which would be deleted without a copy. Move " + name + " as a role that sees all of them");
             }
             if (hasChildren(key, from, condition.toString())) {
-                throw new IllegalArgumentException("the foreign key " + key.name() + " would delete rows of "
-                        + dependencies.shown(key.child()) + " without a copy. " + advice(table, from, condition));
+                throw new ChildrenWithoutCopy(
+                        "the foreign key " + key.name() + " would delete rows of " + dependencies.shown(key.child())
+                                + " without a copy. " + advice(table, from, condition),
+                        key.child());
             }
         }
         return new Move(cascades);

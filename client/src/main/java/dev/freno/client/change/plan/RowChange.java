@@ -1,22 +1,21 @@
 package dev.freno.client.change.plan;
 
-import dev.freno.client.change.sql.SqlTokenizer.Token;
+import dev.freno.client.change.sql.Query;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.Template;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@code DELETE} or {@code UPDATE} does to the rows of one table in all chunks together.
+ * A {@code DELETE} or {@code UPDATE} of one table, divided into the change and the condition that selects its rows.
  *
  * <p>Immutable.
  *
- * @param change all before the condition
+ * @param change the statement up to its {@code WHERE}
  * @param from the table, with its alias if it has one
- * @param alias as in front of the {@code {chunk}}
+ * @param alias the prefix of the {@code {chunk}}, such as {@code o.}; can be empty
  * @param where the condition without the {@code {chunk}}
- * @param set what an {@code UPDATE} assigns; null for a {@code DELETE}
+ * @param set the assignments of an {@code UPDATE}; null for a {@code DELETE}
  */
 public record RowChange(
         String change,
@@ -27,8 +26,10 @@ public record RowChange(
     private static final String[] OTHERS = {"ORDER", "LIMIT", "RETURNING", "ONLY", "PARTITION"};
 
     /**
-     * That of a statement whose {@code {chunk}} limits the only table that it changes; null if it is something else.
-     * A {@code DELETE} with a join becomes one of the keys that the join finds.
+     * Divides a statement whose {@code {chunk}} limits the only table that it changes. The condition of a {@code
+     * DELETE} with a join becomes a subquery for the keys that the join finds.
+     *
+     * @return null for other statements, such as an {@code UPDATE} with a join
      */
     public static @Nullable RowChange of(Template statement, TableKey key) {
         int all = statement.tokens.size();
@@ -52,7 +53,8 @@ public record RowChange(
         List<String> found = key.of(alias).names();
         String keys = "(" + String.join(", ", key.names()) + ") IN (SELECT " + String.join(", ", found) + " FROM "
                 + from + " WHERE " + condition + ")";
-        return isDelete ? new RowChange("DELETE FROM " + key.table(), key.table(), "", keys, null) : null;
+        String verb = statement.text(0, new Query(statement, 0).afterModifiers());
+        return isDelete ? new RowChange(verb + " FROM " + key.table(), key.table(), "", keys, null) : null;
     }
 
     /** The tables of a {@code DELETE} or {@code UPDATE} as a {@code SELECT} names them. */
@@ -73,9 +75,6 @@ public record RowChange(
     }
 
     private static String selected(Template statement) {
-        return statement.tokens.stream()
-                .skip(statement.find(1, "FROM"))
-                .map(Token::text)
-                .collect(Collectors.joining(" "));
+        return String.join(" ", statement.words(statement.find(1, "FROM"), statement.tokens.size()));
     }
 }

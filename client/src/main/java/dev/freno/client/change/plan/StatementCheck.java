@@ -1,6 +1,7 @@
 package dev.freno.client.change.plan;
 
 import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Query;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlTokenizer.Token;
 import dev.freno.client.change.sql.TableKey;
@@ -25,38 +26,41 @@ import org.jspecify.annotations.Nullable;
 import org.xml.sax.InputSource;
 
 /**
- * Whether statements do the same in chunks as they would at once. The database is asked: if there is no row in the
- * chunk, it must have nothing to read. No statement is executed.
+ * Checks that statements with {@code {chunk}} have the same result in chunks as they would have at once. The database
+ * confirms that the chunk limits them: with a chunk that has no rows, their plan must read nothing. No statement is
+ * executed.
  */
 public final class StatementCheck {
-    /** What leaves out rows of a chunk. */
+    /** Keywords that make a statement skip rows of its chunk, which the job would never visit again. */
     private static final Set<String> LIMITS = Set.of("LIMIT", "FETCH", "SKIP");
 
-    /** What returns something else for the whole table than for its chunks. */
+    /** Keywords whose result for the whole table is not the union of their results for its chunks. */
     private static final Set<String> WHOLE =
             Set.of("GROUP", "DISTINCT", "DISTINCTROW", "HAVING", "OVER", "UNION", "EXCEPT", "INTERSECT", "RECURSIVE");
 
-    private static final Pattern SUM =
+    private static final Pattern AGGREGATE =
             Pattern.compile("(?i)ANY_VALUE|AVG|\\w*AGG|(BIT|BOOL)_(AND|OR|XOR)|CORR|COUNT|COVAR_\\w+|EVERY|GROUP_CONCAT"
                     + "|MAX|MIN|MODE|PERCENTILE_\\w+|REGR_\\w+|ST_COLLECT|STD\\w*|SUM|VAR\\w*");
 
-    /** Values by which an {@code INSERT} adds sums to those that are there. */
-    private static final Pattern ADDED = Pattern.compile("(?i).*(?:ONDUPLICATEKEYUPDATE|DOUPDATESET)"
+    /** An upsert that adds the new sums to the stored ones, so that the sums of the chunks add up. */
+    private static final Pattern ADDING_UPSERT = Pattern.compile("(?i).*(?:ONDUPLICATEKEYUPDATE|DOUPDATESET)"
             + "(?:(\\w+)=(?:(?:\\w+\\.)?\\1\\+(?:VALUES\\(\\1\\)|EXCLUDED\\.\\1)"
             + "|(?:VALUES\\(\\1\\)|EXCLUDED\\.\\1)\\+(?!EXCLUDED)(?:\\w+\\.)?\\1)(?:,|$))+");
 
-    /** Before the parentheses of a query that only decides which rows of another one are meant. */
+    /** The tokens before a subquery that only filters the rows of its outer query. */
     private static final Set<String> FILTERS =
             Set.of("IN", "EXISTS", "ANY", "SOME", "ALL", "ARRAY", "AS", "MATERIALIZED", "=", "<", ">");
 
-    /** Steps of a plan that read rows, and are neither behind a condition that is false nor for a single value. */
+    /**
+     * Finds scans in PostgreSQL's plan that are neither below a false condition nor part of a subquery for one value.
+     */
     private static final String READING = """
             boolean(//Plan[contains(Node-Type, 'Scan') and Node-Type != 'Subquery Scan']
               [Node-Type != 'CTE Scan' or //Plan[starts-with(Subplan-Name, 'CTE ') and Node-Type != 'ModifyTable']]
               [not(ancestor-or-self::Plan[One-Time-Filter = 'false' or Node-Type != 'ModifyTable'
                 and (Parent-Relationship = 'InitPlan' or Parent-Relationship = 'SubPlan')])])""";
 
-    /** What MySQL and MariaDB call the steps of a plan that are in no subquery. */
+    /** The values of {@code select_type} in the plans of MySQL and MariaDB for steps outside of subqueries. */
     private static final Set<String> OUTER =
             Set.of("SIMPLE", "PRIMARY", "UNION", "INSERT", "REPLACE", "UPDATE", "DELETE");
 
@@ -73,8 +77,10 @@ public final class StatementCheck {
     private final Dependencies tables;
     private final TableKey key;
 
-    /** The job's table, for people. */
+    /** The name of the job's table in messages. */
     private final String table;
+
+    private boolean isCheckingProposal;
 
     public StatementCheck(Connection connection, Dialect dialect, TableKey key) {
         this.connection = connection;
@@ -84,7 +90,11 @@ public final class StatementCheck {
         this.table = key.table().replace("`", "");
     }
 
-    /** What statements mean, if they do the same in chunks as they would at once. */
+    /**
+     * Plans the statements.
+     *
+     * @throws IllegalArgumentException if they would have another result in chunks
+     */
     public static ChangePlan work(Connection connection, Dialect dialect, Task.Statements task) throws SQLException {
         List<Template> statements = new ArrayList<>();
         for (String text : task.text()) {
@@ -120,7 +130,7 @@ public final class StatementCheck {
             }
             int into = statement.find(0, "INTO") + 1;
             String written = into > statement.tokens.size()
-                    ? changed(statement)
+                    ? changedOrDriver(statement, key)
                     : statement.text(into, into + 2 * statement.name(into).size() - 1);
             tables.add(dialect.quoted(connection, written));
         }
@@ -134,9 +144,36 @@ public final class StatementCheck {
             copies.add(copy.text(0, copy.find(0, "WHERE")));
             rows = RowChange.of(last, key);
         }
-        return rows == null
-                ? new ChangePlan(key, statements, tables, null)
-                : ChangePlan.of(connection, dialect, key, copies, tables, rows);
+        if (rows != null) {
+            return ChangePlan.of(connection, dialect, key, copies, tables, rows);
+        }
+        List<Template> executed = new ArrayList<>();
+        for (Template statement : statements) {
+            executed.add(withoutFullScans(connection, dialect, statement, key));
+        }
+        return new ChangePlan(key, executed, tables, null);
+    }
+
+    /** A statement that changes several tables is listed under the job's table. */
+    private static String changedOrDriver(Template statement, TableKey key) {
+        return statement.changed().size() > 1 ? key.table() : changed(statement);
+    }
+
+    /** Rewrites two kinds of statements for which the database would read a whole table in each chunk. */
+    private static Template withoutFullScans(Connection connection, Dialect dialect, Template statement, TableKey key) {
+        Joins joins = Joins.of(connection, dialect, statement, key);
+        if (joins != null) {
+            return joins.withGroupsOfChunk();
+        }
+        if (statement.isPostgres() || !statement.is(0, "DELETE") || !statement.is(1, "FROM")) {
+            return statement;
+        }
+        // MariaDB before 11.1 turns IN (SELECT …) into a join only in the syntax for several tables.
+        Query delete = new Query(statement, 0);
+        Query.Source target = delete.sources.get(0);
+        boolean isSimple =
+                delete.sources.size() == 1 && target.isBare() && target.alias().isEmpty() && delete.tail == delete.end;
+        return isSimple ? statement.of(statement.replace(1, 1, target.table())) : statement;
     }
 
     /** Whether a {@code SET} of PostgreSQL ends with the transaction of a chunk, and changes the meaning of no name. */
@@ -149,7 +186,7 @@ public final class StatementCheck {
     /**
      * The table that a statement changes.
      *
-     * @throws IllegalArgumentException if it is not one
+     * @throws IllegalArgumentException if it changes none, or several
      */
     public static String changed(Template statement) {
         Set<String> changed = statement.parts().stream()
@@ -163,11 +200,11 @@ public final class StatementCheck {
     }
 
     /**
-     * Refuses what would change other rows than the plain statements.
+     * Refuses statements that would change other rows in chunks than at once.
      *
-     * @return what a single statement does to the rows of the job's table; null if it is something else
-     * @throws IllegalArgumentException that shows what to write, if possible
-     * @throws SQLException if a statement is wrong
+     * @return the change, if there is a single {@code DELETE} or {@code UPDATE} of the job's table; otherwise null
+     * @throws IllegalArgumentException with a statement to write instead, if one is known
+     * @throws SQLException if the database refuses a statement
      */
     private @Nullable RowChange check(List<Template> statements) throws SQLException {
         List<Template> parts =
@@ -176,27 +213,37 @@ public final class StatementCheck {
             throw new IllegalArgumentException("a job needs a statement");
         }
         RowChange rows = null;
-        int byChance = 0;
+        int volatileStatements = 0;
         Set<String> changed = new LinkedHashSet<>();
         Set<String> read = new LinkedHashSet<>();
         for (Template part : parts) {
             checkLimit(part);
             Set<Use> limited = limited(part);
-            checkOnce(part, limited);
-            byChance += parts.size() > 1 && isByChance(part) ? 1 : 0;
+            Joins joins = Joins.of(connection, dialect, part, key);
+            if (joins != null && joins.changesSeveralTables()) {
+                checkSeveralTargets(part, joins);
+            } else {
+                checkOnce(part, limited);
+            }
+            volatileStatements += parts.size() > 1 && isVolatile(part) ? 1 : 0;
             Set<Use> own = part.changed();
             rows = statements.size() == 1 && own.equals(limited) ? RowChange.of(part, key) : null;
             own.forEach(use -> changed.add(use.table()));
-            part.tables().stream()
+            List<Use> others = part.tables().stream()
                     .filter(use -> !own.contains(use) && !limited.contains(use) && !part.is(use.at() - 1, "INTO"))
                     .filter(use -> part.chunks().stream()
-                            .noneMatch(i -> isOfKeys(part, i) && part.query(part.query(i)) == use.query()))
-                    .forEach(use -> read.add(use.table()));
+                            .noneMatch(i -> selectsKeysOfChunk(part, i) && part.query(part.query(i)) == use.query()))
+                    .toList();
+            for (Use use : rows == null ? others : List.<Use>of()) {
+                if (parts.size() > 1 || joins == null || !joins.isUnaffectedByEarlierChunks(use)) {
+                    read.add(use.table());
+                }
+            }
         }
         for (String own : rows == null ? changed : Set.<String>of()) {
             tables.checkReads(own, read);
         }
-        if (byChance > 1) {
+        if (volatileStatements > 1) {
             throw new IllegalArgumentException(
                     "chance or the clock can select other rows in the next statement. Write now()"
                             + " for the time. For others, first note in a column which rows are meant");
@@ -210,7 +257,7 @@ public final class StatementCheck {
             throw refusal(part, "without {chunk} this would change all rows at once");
         }
         List<String> whole = IntStream.range(0, part.tokens.size())
-                .filter(i -> isWhole(part, i) && isAroundChunk(part, i))
+                .filter(i -> needsWholeTable(part, i) && isAroundChunk(part, i) && !isOfGroupsByKey(part, i))
                 .mapToObj(i -> part.tokens.get(i).text().toUpperCase(Locale.ROOT))
                 .toList();
         if (!whole.isEmpty() && !addsUp(part)) {
@@ -229,14 +276,14 @@ public final class StatementCheck {
         }
     }
 
-    private static boolean isWhole(Template part, int i) {
+    static boolean needsWholeTable(Template part, int i) {
         return (part.isKeyword(i, WHOLE) && !(part.is(i, "UNION") && part.is(i + 1, "ALL")))
                 || (part.isKeyword(i, LIMITS) && (!part.is(i, "SKIP") || part.is(i + 1, "LOCKED")))
                 || (part.is(i + 1, "(")
-                        && SUM.matcher(part.tokens.get(i).text()).matches());
+                        && AGGREGATE.matcher(part.tokens.get(i).text()).matches());
     }
 
-    /** Whether a word is in the query of a {@code {chunk}} or in one around it, as that of a {@code WITH} can be. */
+    /** Whether a token is in the query with the {@code {chunk}}, or in a query around it. With {@code WITH}, any is. */
     private static boolean isAroundChunk(Template part, int i) {
         int query = part.query(i);
         return part.find(0, "WITH") < part.tokens.size()
@@ -245,17 +292,47 @@ public final class StatementCheck {
                         .anyMatch(verb -> verb == query);
     }
 
-    private static boolean addsUp(Template part) {
-        String text = part.tokens.stream().map(Token::text).collect(Collectors.joining());
-        return ADDED.matcher(text.replaceAll("[`\"]", "")).matches()
-                && IntStream.range(0, part.tokens.size())
-                        .noneMatch(i -> isWhole(part, i) && !part.isKeyword(i, Set.of("GROUP", "SUM", "COUNT")));
+    /** Whether a word belongs to the grouping of a query in which each group is one row of the chunk. */
+    private boolean isOfGroupsByKey(Template part, int i) {
+        int chunk = part.chunks().get(0);
+        boolean isGrouping = part.isKeyword(i, Set.of("GROUP", "HAVING"))
+                || (part.is(i + 1, "(")
+                        && AGGREGATE.matcher(part.text(i, i + 1)).matches())
+                || (part.is(i, "DISTINCT") && part.is(i - 1, "("));
+        if (!isGrouping
+                || !key.isUnique()
+                || !part.is(part.query(i), "SELECT")
+                || part.query(i) != part.query(chunk)
+                || part.has(Set.of("ROLLUP", "CUBE", "GROUPING"))) {
+            return false;
+        }
+        Query query = new Query(part, part.query(i));
+        Query.Span list = new Query.Span(query.tail + 2, query.find(query.tail, query.end, "HAVING", "ORDER", "ON"));
+        List<String> groups = !part.is(query.tail, "GROUP")
+                ? List.of()
+                : query.items(list).stream()
+                        .map(group -> comparable(part.text(group.start(), group.end())))
+                        .toList();
+        return key.of(part.tokens.get(chunk).alias()).names().stream()
+                .allMatch(column -> groups.contains(comparable(column)));
     }
 
-    /** Whether the database would read rows if only this {@code {chunk}} had some. */
+    private static String comparable(String column) {
+        return column.replaceAll("[`\"]", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static boolean addsUp(Template part) {
+        String text = part.tokens.stream().map(Token::text).collect(Collectors.joining());
+        return ADDING_UPSERT.matcher(text.replaceAll("[`\"]", "")).matches()
+                && IntStream.range(0, part.tokens.size())
+                        .noneMatch(
+                                i -> needsWholeTable(part, i) && !part.isKeyword(i, Set.of("GROUP", "SUM", "COUNT")));
+    }
+
+    /** Whether the plan reads rows if only the {@code {chunk}} with this index has any; -1 for none of them. */
     private boolean reads(Template part, int chunk) throws SQLException {
         AtomicInteger next = new AtomicInteger();
-        // The columns are there so that the database looks for them.
+        // The key's columns are named so that the database reports an ambiguous or unknown one.
         String sql = part.with(alias -> key.of(alias).names().stream()
                 .map(name -> name + " = " + name)
                 .collect(Collectors.joining(
@@ -274,7 +351,7 @@ public final class StatementCheck {
                 throw new IllegalStateException("no plan: " + plan, e);
             }
         }
-        // MariaDB sees only in a SELECT that a condition with a subquery is false.
+        // MariaDB folds a false condition with a subquery only in a SELECT.
         Template full = part.of(sql);
         int where = full.find(0, "WHERE");
         boolean isChange = (full.is(0, "DELETE") || full.is(0, "UPDATE")) && where < full.tokens.size();
@@ -286,29 +363,31 @@ public final class StatementCheck {
                         && !"Impossible WHERE".equals(step.get("extra")));
     }
 
-    /** What to write instead. */
+    /** Advice to move the {@code {chunk}} to the outermost condition. A statement in it has passed all checks. */
     private String proposal(Template part) throws SQLException {
         int where = part.find(0, "WHERE");
         int first = part.chunks().get(0);
-        if (first > where && part.find(where, AFTER_WHERE) == part.tokens.size()) {
+        if (!isCheckingProposal && first > where && part.find(where, AFTER_WHERE) == part.tokens.size()) {
             String condition = part.of(part.text(where + 1, part.tokens.size()))
                     .with(alias -> "\0")
                     .replaceAll("(?i) ?AND +\0|\0 +AND ", "")
                     .replace("\0", "TRUE");
             String chunk = part.query(first) == 0 ? part.tokens.get(first).text() : Template.CHUNK;
             Template other = part.of(part.text(0, where) + " WHERE (" + condition + ") AND " + chunk);
+            isCheckingProposal = true;
             try {
-                if (!reads(other, -1)) {
-                    return "\nWrite " + other;
-                }
-            } catch (SQLException wrong) {
-                // The key is that of another table.
+                check(List.of(other));
+                return "\nWrite " + other;
+            } catch (SQLException | IllegalArgumentException refused) {
+                // For example, the outermost query has no table with the job's key.
+            } finally {
+                isCheckingProposal = false;
             }
         }
         return "\nWrite AND {chunk} at the end of the outermost condition, for the table that is changed";
     }
 
-    /** The tables that have a {@code {chunk}}. The job skips rows of a table whose keys it does not go along. */
+    /** The tables that have a {@code {chunk}}. Each must be the job's table, whose keys the ranges are taken from. */
     private Set<Use> limited(Template part) throws SQLException {
         Set<Use> limited = new LinkedHashSet<>();
         for (int chunk : part.chunks()) {
@@ -338,9 +417,9 @@ public final class StatementCheck {
         return tables.fullName(use.table()).equalsIgnoreCase(tables.fullName(key.table()));
     }
 
-    /** A row that belongs to several chunks, or gets a later place in the job's order, is changed or copied again. */
+    /** Refuses a statement that would change or copy a row twice: in two chunks, or again after its key has changed. */
     private void checkOnce(Template part, Set<Use> limited) throws SQLException {
-        boolean isOfKeys = part.chunks().stream().allMatch(chunk -> isOfKeys(part, chunk));
+        boolean selectsKeysOfChunk = part.chunks().stream().allMatch(chunk -> selectsKeysOfChunk(part, chunk));
         for (Use use : part.changed()) {
             if (isOwn(use) && !limited.contains(use)) {
                 throw refusal(part + proposal(part), "the changed rows of " + table + " need their own {chunk}");
@@ -348,7 +427,7 @@ public final class StatementCheck {
             if (isOwn(use) && !part.is(use.query(), "DELETE")) {
                 checkKey(part);
             }
-            if (!isOwn(use) && !part.is(use.query(), "DELETE") && !isOfKeys) {
+            if (!isOwn(use) && !part.is(use.query(), "DELETE") && !selectsKeysOfChunk) {
                 String other = use.table();
                 throw refusal(
                         part, "rows of " + other + " can be in several chunks of " + table + ": use --table " + other);
@@ -360,10 +439,22 @@ public final class StatementCheck {
             }
         }
         if (part.changed().isEmpty()
-                && !isOfKeys
+                && !selectsKeysOfChunk
                 && part.chunks().stream()
                         .anyMatch(i -> isInFilter(part, part.tokens.get(i).group()))) {
             throw refusal(part, "a row can be copied once for each chunk of " + table + ". Write its own {chunk}");
+        }
+    }
+
+    private void checkSeveralTargets(Template part, Joins joins) throws SQLException {
+        if (part.is(0, "UPDATE")) {
+            checkKey(part);
+        }
+        if (!joins.hasEachTargetInOneChunk()) {
+            throw refusal(
+                    part,
+                    "a row that this statement changes can be joined to several rows of " + table
+                            + ", which would be in different chunks");
         }
     }
 
@@ -385,7 +476,7 @@ public final class StatementCheck {
     }
 
     /** Whether each row belongs to one chunk, as by {@code order_id IN (SELECT id FROM orders WHERE {chunk})}. */
-    private boolean isOfKeys(Template part, int chunk) {
+    private boolean selectsKeysOfChunk(Template part, int chunk) {
         int query = part.query(chunk);
         int group = part.tokens.get(query).group();
         int column = query + 2 * part.name(query + 1).size() - 1;
@@ -398,8 +489,8 @@ public final class StatementCheck {
                 && !isInFilter(part, part.tokens.get(group).group());
     }
 
-    /** Whether the next statement can select other rows with the same condition, by chance or by a later time. */
-    private boolean isByChance(Template part) throws SQLException {
+    /** Whether a condition calls a volatile function, so that it can match other rows in the next statement. */
+    private boolean isVolatile(Template part) throws SQLException {
         int all = part.tokens.size();
         int from = Math.min(part.find(0, "WHERE"), part.find(0, "FROM"));
         if (part.syntax.isPostgres) {

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * How a server divides a statement into words: which texts, names and comments it knows.
+ * Divides SQL into tokens, with the strings, quoted names and comments of one kind of server.
  *
  * <p>Immutable.
  */
@@ -20,13 +20,13 @@ public final class SqlTokenizer {
     private static final String PLAIN = "'(?:[^']|'')*+'";
     private static final String ESCAPED = "'(?:[^'\\\\]|''|\\\\.)*+'";
 
-    /** The quotes are first: they would begin a word. {@code ??} is how a driver is given the operator {@code ?}. */
+    /** Strings come first, since {@code E'…'} begins like a word. JDBC writes the operator {@code ?} as {@code ??}. */
     private static final String TOKEN = "(?s)(?<blank>\\s++|%s)|(?<text>%s)|(?<chunk>(?<alias>(?:(?:" + WORD + "|"
             + QUOTED + ")\\.)*+)\\{chunk})|(?<name>" + QUOTED + ")|(?<word>" + WORD + ")|\\?\\?|.";
 
     private static final String POSTGRESQL_TEXT = "[Ee]" + ESCAPED + "|(?<tag>\\$(?:[\\p{L}_]\\w*+)?\\$).*?\\k<tag>|";
 
-    /** A comment with an exclamation mark is a part of the statement. */
+    /** MySQL executes a comment that begins with an exclamation mark, so such a comment is not skipped. */
     private static final String MYSQL_BLANK = "--(?=[\\s\\p{Cntrl}]|\\z)[^\\n]*+|#[^\\n]*+|/\\*(?!M?!).*?\\*/";
 
     /**
@@ -34,20 +34,17 @@ public final class SqlTokenizer {
      *
      * @param text as it was written; of a {@code {chunk}}, with its alias
      * @param start where it begins in the statement
+     * @param end where it ends. The first value of a list stands for the whole list, and ends with its last value
      * @param group the number of the token that opens the parentheses around it; -1 if there are none
      */
-    public record Token(Kind kind, String text, int start, int group) {
-        /** What it is. */
+    public record Token(Kind kind, String text, int start, int end, int group) {
+        /** A {@code NAME} is quoted, and a {@code TEXT} is a string. */
         public enum Kind {
             WORD,
             NAME,
             TEXT,
             SIGN,
             CHUNK
-        }
-
-        public int end() {
-            return start + text.length();
         }
 
         /** Whether it is this keyword or sign. */
@@ -60,7 +57,8 @@ public final class SqlTokenizer {
             return text.substring(0, text.length() - Template.CHUNK.length());
         }
 
-        boolean isValue() {
+        /** Whether it is a string or a number. */
+        public boolean isValue() {
             return kind == Kind.TEXT || (kind == Kind.WORD && Character.isDigit(text.charAt(0)));
         }
     }
@@ -69,10 +67,10 @@ public final class SqlTokenizer {
     private final Pattern token;
 
     /**
-     * That of a server.
+     * A tokenizer for one kind of server.
      *
-     * @param hasEscapes whether a backslash in a text begins an escape
-     * @param hasQuotedTexts whether texts can be in double quotes
+     * @param hasEscapes whether a backslash in a string begins an escape
+     * @param hasQuotedTexts whether strings can be in double quotes
      */
     public SqlTokenizer(boolean isPostgres, boolean hasEscapes, boolean hasQuotedTexts) {
         this.isPostgres = isPostgres;
@@ -83,7 +81,7 @@ public final class SqlTokenizer {
                         : TOKEN.formatted(MYSQL_BLANK, hasQuotedTexts ? text + "|" + text.replace('\'', '"') : text));
     }
 
-    /** Asks the server of a connection. */
+    /** The tokenizer for a connection's {@code sql_mode} or {@code standard_conforming_strings}. */
     public static SqlTokenizer of(Connection connection) throws SQLException {
         if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
             boolean hasEscapes =
@@ -120,9 +118,11 @@ public final class SqlTokenizer {
                 }
                 group = tokens.get(group).group();
             }
-            Token word = new Token(kind(next), text, next.start(), group);
+            Token word = new Token(kind(next), text, next.start(), next.end(), group);
             if (isListed(tokens, word)) {
                 tokens.remove(tokens.size() - 1); // the comma
+                Token first = tokens.remove(tokens.size() - 1);
+                tokens.add(new Token(first.kind(), first.text(), first.start(), word.end(), group));
             } else {
                 tokens.add(word);
             }
@@ -149,7 +149,7 @@ public final class SqlTokenizer {
                 .orElse(Token.Kind.SIGN);
     }
 
-    /** Comments of PostgreSQL can have others in them. */
+    /** Block comments of PostgreSQL can be nested. */
     private static int endOfComment(String sql, int start) {
         int depth = 0;
         for (int at = start; at < sql.length() - 1; at++) {
@@ -167,7 +167,7 @@ public final class SqlTokenizer {
         throw new IllegalArgumentException("this comment does not end: " + sql.substring(start));
     }
 
-    /** Whether this is a value behind another one and a comma: of thousands of them, the first one says enough. */
+    /** Whether a value continues a list of values. One token stands for the list, which can have thousands. */
     private static boolean isListed(List<Token> before, Token token) {
         int comma = before.size() - 1;
         return comma > 0

@@ -13,8 +13,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A statement in which {@code {chunk}} stands for the condition that limits it to the rows of one chunk. What looks
- * like it in a text, a name or a comment is left alone.
+ * A tokenized statement, in which {@code {chunk}} can stand for the condition that limits it to the rows of one chunk.
+ * Within a string, a quoted name or a comment, {@code {chunk}} is ordinary text. A position is an index of {@link
+ * #tokens}.
  *
  * <p>Immutable.
  */
@@ -44,9 +45,9 @@ public final class Template {
     }
 
     /**
-     * Reads a statement as the server does, which is asked how it reads backslashes.
+     * Tokenizes a statement with the quoting rules of this connection.
      *
-     * @throws IllegalArgumentException if a text, a comment or a pair of parentheses does not end
+     * @throws IllegalArgumentException if a string, a comment or a pair of parentheses does not end
      */
     public static Template of(Connection connection, String sql) throws SQLException {
         return new Template(SqlTokenizer.of(connection), sql);
@@ -78,7 +79,7 @@ public final class Template {
         return condition.with(alias -> "") + (endsWithComment ? "\n" : "");
     }
 
-    /** The numbers of the tokens that are one. */
+    /** The positions of {@code {chunk}}. */
     public List<Integer> chunks() {
         return IntStream.range(0, tokens.size())
                 .filter(i -> tokens.get(i).kind() == Token.Kind.CHUNK)
@@ -89,8 +90,8 @@ public final class Template {
     /**
      * The SQL for a prepared statement.
      *
-     * @param condition returns what replaces a {@code {chunk}}, of which it gets the alias: empty, or as in {@code o.}.
-     *     Each question mark in it is the place of a value
+     * @param condition gets the prefix of a {@code {chunk}}, such as {@code o.} or an empty one, and returns the
+     *     condition that replaces it, in which question marks are parameters
      */
     public String with(Function<String, String> condition) {
         StringBuilder result = new StringBuilder();
@@ -118,7 +119,7 @@ public final class Template {
         return parts.stream().filter(part -> !part.tokens.isEmpty()).toList();
     }
 
-    /** The first of these words from a place on, in the same parentheses; the number of all words if there is none. */
+    /** The position of the next of these keywords within one pair of parentheses; else the number of tokens. */
     public int find(int from, int group, Set<String> words) {
         return IntStream.range(Math.max(0, from), tokens.size())
                 .filter(i -> tokens.get(i).group() == group && isKeyword(i, words))
@@ -126,12 +127,12 @@ public final class Template {
                 .orElse(tokens.size());
     }
 
-    /** The same outside of all parentheses. */
+    /** The position of the next of these keywords outside of all parentheses; else the number of tokens. */
     public int find(int from, String... words) {
         return find(from, -1, Set.of(words));
     }
 
-    /** Whether it is one of these words. {@code IS DISTINCT FROM} has none of them. */
+    /** Whether a token is one of these keywords. The words of {@code IS DISTINCT FROM} do not count as keywords. */
     public boolean isKeyword(int i, Set<String> words) {
         return i >= 0
                 && i < tokens.size()
@@ -143,7 +144,7 @@ public final class Template {
                 && !(is(i, "DISTINCT") && is(i + 1, "FROM"));
     }
 
-    /** Whether one of these words is anywhere in it. */
+    /** Whether the statement has one of these keywords, even in a subquery. */
     public boolean has(Set<String> words) {
         return IntStream.range(0, tokens.size()).anyMatch(i -> isKeyword(i, words));
     }
@@ -167,20 +168,79 @@ public final class Template {
         return name;
     }
 
-    /** The text from one word up to another, which is not included. */
+    /** The text of a range of tokens, whose end is not included. */
     public String text(int from, int to) {
         return from >= to
                 ? ""
                 : sql.substring(tokens.get(from).start(), tokens.get(to - 1).end());
     }
 
+    public boolean isPostgres() {
+        return syntax.isPostgres;
+    }
+
+    /** The position of the parenthesis that closes the one at this position. */
+    public int closing(int open) {
+        int close = open + 1;
+        while (tokens.get(close).group() >= open) {
+            close++;
+        }
+        return close;
+    }
+
+    /** The statement with a range of tokens replaced. The tokens before the range keep their positions. */
+    public String replace(int from, int to, String replacement) {
+        String before = from == 0 ? "" : sql.substring(0, tokens.get(from - 1).end());
+        String after = to == tokens.size() ? "" : sql.substring(tokens.get(to).start());
+        return joined(joined(before, replacement), after);
+    }
+
+    private static String joined(String left, String right) {
+        boolean needsNoSpace =
+                left.isEmpty() || right.isEmpty() || left.endsWith("(") || ").,".indexOf(right.charAt(0)) >= 0;
+        return left + (needsNoSpace ? "" : " ") + right;
+    }
+
+    /** The same statement without comments, and with one space for each gap between its tokens. */
+    public Template compact() {
+        StringBuilder compact = new StringBuilder();
+        for (int i = 0; i < tokens.size(); i++) {
+            Token token = tokens.get(i);
+            if (i > 0 && tokens.get(i - 1).end() < token.start()) {
+                // PostgreSQL concatenates two strings only if a line ends between them.
+                boolean continuesString =
+                        token.kind() == Token.Kind.TEXT && tokens.get(i - 1).kind() == Token.Kind.TEXT;
+                compact.append(continuesString ? '\n' : ' ');
+            }
+            compact.append(sql, token.start(), token.end());
+        }
+        return of(compact.toString());
+    }
+
+    /** The tokens of a range in a form that can be compared: without spaces, and with bare words in upper case. */
+    public List<String> words(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(i -> tokens.get(i).kind() == Token.Kind.WORD
+                                && !tokens.get(i).isValue()
+                        ? text(i, i + 1).toUpperCase(Locale.ROOT)
+                        : text(i, i + 1))
+                .toList();
+    }
+
+    /** A name of one part without its quotes. */
+    public String unquoted(String name) {
+        List<String> parts = of(name).name(0);
+        return parts.isEmpty() ? name : parts.get(0);
+    }
+
     /**
-     * A table as a statement names it.
+     * A reference to a table in a statement.
      *
-     * @param at where its name begins
-     * @param query the verb of its query
-     * @param name the last part of its name, without quotes
-     * @param next the word behind it, which is its alias if it has one
+     * @param table the name as it is written
+     * @param at the position of the name
+     * @param query the position of the verb of its query
+     * @param name the last part of the name, without quotes
+     * @param next the word after the name, which is the alias if there is one
      */
     public record Use(String table, int at, int query, String name, String next) {}
 
@@ -229,12 +289,13 @@ public final class Template {
         return tokens.get(i).group() == group;
     }
 
-    private boolean isVerb(int i) {
+    /** Whether a query begins here, as opposed to {@code FOR UPDATE} or the function {@code REPLACE}. */
+    public boolean isVerb(int i) {
         boolean isFunction = is(i + 1, "(") && !is(i, "SELECT");
         return isKeyword(i, VERBS) && !isFunction && !isKeyword(i - 1, BEFORE_CHANGE);
     }
 
-    /** The verb of the query that a word is in; -1 if there is none. */
+    /** The position of the verb of the innermost query that contains a token; -1 if there is none. */
     public int query(int word) {
         int group = tokens.get(word).group();
         for (int i = word - 1; i >= 0; i--) {
@@ -288,7 +349,7 @@ public final class Template {
         return changed;
     }
 
-    /** Where the names of the columns begin that a {@code SET} gives a value to. */
+    /** The positions of the columns that a {@code SET} assigns. */
     public List<Integer> assigned() {
         List<Integer> assigned = new ArrayList<>();
         for (int set = 1; set < tokens.size(); set++) {

@@ -155,7 +155,7 @@ class StatementsIT extends StatementsContract {
         assertDeletesWhatAJoinFinds(
                 "DELETE a FROM logged a JOIN logged b ON b.n = a.n AND b.id > a.id WHERE a.{chunk}");
         assertRefused(
-                "Write --update orders --set … --where …",
+                "depend on the order of the rows",
                 "orders",
                 "UPDATE orders a JOIN orders b ON b.id = a.customer SET a.total = b.total WHERE a.{chunk}");
     }

@@ -174,7 +174,7 @@ class StatementsPostgresIT extends StatementsContract {
         assertDeletesWhatAJoinFinds(
                 "DELETE FROM logged a USING logged b WHERE b.n = a.n AND b.id > a.id AND a.{chunk}");
         assertRefused(
-                "Write --update orders --set … --where …",
+                "depend on the order of the rows",
                 "orders",
                 "UPDATE orders a SET total = b.total FROM orders b WHERE b.id = a.customer AND a.{chunk}");
     }

@@ -1,0 +1,59 @@
+package dev.freno.cli.change;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Reads the script of {@code --file}. */
+public final class ScriptFile {
+    /** The name for standard input. */
+    public static final String STANDARD_INPUT = "-";
+
+    private static final int MOST_MEBIBYTES = 64;
+    private static final int MOST_BYTES = MOST_MEBIBYTES << 20;
+
+    private ScriptFile() {}
+
+    /**
+     * Returns the text without its byte order mark.
+     *
+     * @throws IllegalArgumentException if the file cannot be read, or is neither UTF-8 nor UTF-16 with a byte order mark
+     */
+    public static String read(String name, InputStream standardInput) {
+        String title = name.equals(STANDARD_INPUT) ? "standard input" : name;
+        try (InputStream input = name.equals(STANDARD_INPUT) ? standardInput : Files.newInputStream(Path.of(name))) {
+            byte[] bytes = input.readNBytes(MOST_BYTES + 1);
+            if (bytes.length > MOST_BYTES) {
+                throw new IllegalArgumentException(title + " is larger than " + MOST_MEBIBYTES + " MiB");
+            }
+            return charset(bytes)
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString()
+                    .replaceFirst("^\uFEFF", "");
+        } catch (NoSuchFileException missing) {
+            throw new IllegalArgumentException("there is no file " + title, missing);
+        } catch (AccessDeniedException denied) {
+            throw new IllegalArgumentException("this account may not read " + title, denied);
+        } catch (CharacterCodingException undecodable) {
+            throw new IllegalArgumentException(
+                    title + " is not in UTF-8. Convert it, for example with iconv -f latin1 -t utf8", undecodable);
+        } catch (IOException failed) {
+            throw new IllegalArgumentException("cannot read " + title + ": " + failed.getMessage(), failed);
+        }
+    }
+
+    private static Charset charset(byte[] bytes) {
+        int first = bytes.length < 2
+                ? 0
+                : Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort());
+        return first == 0xFEFF || first == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    }
+}

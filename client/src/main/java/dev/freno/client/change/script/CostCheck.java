@@ -1,0 +1,204 @@
+package dev.freno.client.change.script;
+
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.sql.ChunkRows;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.Query.Source;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.sql.Template;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the database for the plan of one chunk, and warns if each chunk would read a large table from end to end. */
+final class CostCheck {
+    /** To read a smaller table takes about as long as a chunk does anyway. */
+    private static final long LARGE_TABLE = 10_000;
+
+    private static final int CHUNK_ROWS = 100;
+
+    private static final Pattern POSTGRESQL_SCAN = Pattern.compile(
+            "(?<type>Seq|Index|Index Only) Scan .*?\\bon (?<table>\\S+)( (?<alias>\\S+))? +\\(.* rows=(?<rows>\\d+)");
+
+    private static final Pattern POSTGRESQL_COST = Pattern.compile("cost=[\\d.]+?\\.\\.(?<total>[\\d.]+)");
+
+    private static final String INDEXED = "SELECT 1 FROM pg_index JOIN pg_attribute ON attrelid = indrelid"
+            + " AND attnum = indkey[0] WHERE indrelid = to_regclass(?) AND lower(attname) = lower(?)";
+
+    private final Connection connection;
+    private final Dialect dialect;
+
+    CostCheck(Connection connection) throws SQLException {
+        this.connection = connection;
+        this.dialect = Dialect.of(connection);
+    }
+
+    /** @param plain the job as a plain statement, if it was not given as one */
+    List<String> warnings(ChangePlan plan, @Nullable Template plain) throws SQLException {
+        TableKey key = plan.key();
+        List<Template> joins = plan.statements().stream()
+                .filter(statement -> statement.tables().size() > (statement.is(0, "INSERT") ? 2 : 1))
+                .toList();
+        if (joins.isEmpty() || !key.isOrdered()) {
+            return List.of();
+        }
+        Set<String> warnings = new LinkedHashSet<>();
+        try {
+            Key last = key.last(connection);
+            Key end = last == null ? null : key.next(connection, null, last, CHUNK_ROWS);
+            for (Template statement : end == null ? List.<Template>of() : joins) {
+                Template select = asSelect(statement);
+                try (PreparedStatement explain = key.prepare(
+                                connection,
+                                dialect.explain(),
+                                select,
+                                new ChunkRows.Range(null, Objects.requireNonNull(end)));
+                        ResultSet steps = explain.executeQuery()) {
+                    for (String name : scannedTables(steps, statement.isPostgres())) {
+                        addWarning(select, name, plain, warnings);
+                    }
+                }
+            }
+        } catch (SQLException noPlan) {
+            if (noPlan.getErrorCode() != StatementSplitter.HIDDEN_VIEW_IN_MYSQL) {
+                StatementSplitter.throwUnlessFinal(noPlan); // the job itself reports what is wrong with its statement
+            }
+        }
+        return List.copyOf(warnings);
+    }
+
+    /** MySQL refuses a statement that reads its own table in a subquery. The engine selects those rows first. */
+    private static Template asSelect(Template statement) {
+        if (statement.isPostgres() || !(statement.is(0, "DELETE") || statement.is(0, "UPDATE"))) {
+            return statement;
+        }
+        Query query = new Query(statement, 0);
+        boolean readsOwnTable = statement.tables().stream()
+                .anyMatch(use -> use.at() > query.where && query.isQualifier(use.name(), query.sources.get(0)));
+        return readsOwnTable
+                ? statement.of("SELECT 1 FROM " + query.from() + " WHERE " + query.condition())
+                : statement;
+    }
+
+    /** The names or aliases of the large tables that a plan reads whole. */
+    private List<String> scannedTables(ResultSet steps, boolean isPostgres) throws SQLException {
+        List<String> names = new ArrayList<>();
+        double planCost = -1;
+        while (steps.next()) {
+            if (isPostgres) {
+                Matcher cost = POSTGRESQL_COST.matcher(steps.getString(1));
+                double stepCost = cost.find() ? Double.parseDouble(cost.group("total")) : 0;
+                planCost = planCost < 0 ? stepCost : planCost;
+                Matcher scan = POSTGRESQL_SCAN.matcher(steps.getString(1));
+                // A scan that costs more than the whole plan ends early, as one for EXISTS does.
+                if (scan.find() && stepCost <= planCost
+                        && (scan.group("type").equals("Seq") || Long.parseLong(scan.group("rows")) > LARGE_TABLE)) {
+                    String name = scan.group("alias") == null ? scan.group("table") : scan.group("alias");
+                    names.add(name.replace("\"", ""));
+                }
+            } else if (Set.of("ALL", "index").contains(String.valueOf(steps.getString("type")))) {
+                names.add(String.valueOf(steps.getString("table")));
+            }
+        }
+        return names;
+    }
+
+    private void addWarning(Template statement, String name, @Nullable Template plain, Set<String> warnings)
+            throws SQLException {
+        List<Query> queries = Query.allOf(statement);
+        // PostgreSQL numbers the uses of a table that have no alias, and its partitions.
+        String unnumbered = name.replaceFirst("_\\d+$", "");
+        for (int i = queries.size() - 1; i >= 0; i--) {
+            Query query = queries.get(i);
+            for (Source source : query.sources) {
+                boolean isScanned = !source.table().isEmpty()
+                        && (query.isQualifier(name, source) || query.isQualifier(unnumbered, source));
+                long rows = isScanned ? dialect.estimatedRows(connection, source.table()) : 0;
+                if (rows > LARGE_TABLE) {
+                    warnings.add(String.format(
+                            Locale.ROOT,
+                            "each chunk reads all of %s, about %,d rows. %s",
+                            source.table().replace("`", ""),
+                            rows,
+                            fasterForm(query, source, plain)));
+                    return;
+                }
+            }
+        }
+    }
+
+    private String fasterForm(Query query, Source source, @Nullable Template plain) throws SQLException {
+        String column = lookupColumn(query, source);
+        if (!column.isEmpty() && !isIndexed(query.sql, source.table(), column)) {
+            String table = source.table().replace("`", "");
+            return "An index avoids that: "
+                    + (query.sql.isPostgres()
+                            ? "CREATE INDEX CONCURRENTLY ON " + source.table() + " (" + column + ")"
+                            : "ALTER TABLE " + table + " ADD INDEX (" + column + ")");
+        }
+        if (plain != null && (plain.is(0, "DELETE") || plain.is(0, "UPDATE"))) {
+            Query whole = new Query(plain, 0);
+            if (!TargetRows.withAntiJoins(whole).equals(whole)) {
+                return "freno avoids that if the job is given as a plain statement: " + plain;
+            }
+        }
+        return "freno knows no faster form. A longer --chunk-time reads the table less often";
+    }
+
+    /** The column by which rows of a source are looked up, as it is written; empty if there is none. */
+    private static String lookupColumn(Query query, Source source) {
+        Template sql = query.sql;
+        for (Query.Equality equality : query.equalities(source)) {
+            List<String> left = equality.left();
+            boolean isOwn =
+                    left.size() > 1 ? query.isQualifier(left.get(left.size() - 2), source) : query.sources.size() == 1;
+            if (isOwn
+                    && !left.get(left.size() - 1).matches("(?i)\\d.*|true|false|null")
+                    && !equality.right().get(0).matches("(?i)\\d.*|true|false|null")) {
+                return asWritten(sql, left.get(left.size() - 1));
+            }
+        }
+        int first = sql.is(query.verb + 1, "DISTINCT") ? query.verb + 2 : query.verb + 1;
+        List<String> selected = sql.name(first);
+        int after = first + 2 * selected.size() - 1;
+        boolean isLookedUp = query.is("SELECT")
+                && query.sources.size() == 1
+                && !selected.isEmpty()
+                && !sql.tokens.get(first).isValue()
+                && (sql.is(after, "FROM") || (sql.is(after, ",") && sql.is(query.tail, "GROUP")));
+        return isLookedUp && sql.find(0, "LIMIT") == sql.tokens.size() && !sql.is(query.tail, "ORDER")
+                ? sql.text(after - 1, after)
+                : "";
+    }
+
+    private static String asWritten(Template sql, String column) {
+        return IntStream.range(0, sql.tokens.size())
+                .filter(i -> !sql.is(i + 1, ".") && sql.name(i).equals(List.of(column)))
+                .mapToObj(i -> sql.text(i, i + 1))
+                .findFirst()
+                .orElse(column);
+    }
+
+    private boolean isIndexed(Template sql, String table, String column) throws SQLException {
+        String name = sql.unquoted(column);
+        return sql.isPostgres()
+                ? !Sql.text(connection, INDEXED, table, name).isEmpty()
+                : Sql.rows(connection, "SHOW INDEX FROM " + table).stream()
+                        .anyMatch(index -> "1".equals(index.get("seq_in_index"))
+                                && name.equalsIgnoreCase(index.get("column_name")));
+    }
+}

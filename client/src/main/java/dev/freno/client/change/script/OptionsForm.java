@@ -1,0 +1,78 @@
+package dev.freno.client.change.script;
+
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.Template;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+
+/** The plain statements that {@code --delete-from} or {@code --update} stand for. */
+final class OptionsForm {
+    private final Connection connection;
+    private final Dialect dialect;
+    private final Task task;
+    private final String table;
+    private final Template where;
+
+    /** The table's alias, as in {@code --delete-from "rental r"}; empty if there is none. */
+    private final String alias;
+
+    OptionsForm(Connection connection, Task task) throws SQLException {
+        this.connection = connection;
+        this.dialect = Dialect.of(connection);
+        this.task = task;
+        String given = task instanceof Task.Update update ? update.table() : ((Task.Delete) task).table();
+        this.where = Template.of(
+                connection, task instanceof Task.Update update ? update.where() : ((Task.Delete) task).where());
+        // The options also take a name with a space, without quotes.
+        boolean hasAlias = given.matches("(?is).*\\S\\s+(AS\\s+)?\\w+") && !dialect.hasTable(connection, given);
+        this.alias = hasAlias ? given.replaceFirst("(?s).*\\s", "") : "";
+        this.table = hasAlias ? given.replaceFirst("(?is)\\s+(AS\\s+)?\\w+$", "") : given;
+    }
+
+    boolean hasAlias() {
+        return !alias.isEmpty();
+    }
+
+    /** Whether the end of a statement was pasted together with its condition. */
+    boolean hasMoreThanACondition() {
+        int end = where.tokens.size();
+        Template first = where.parts().isEmpty() ? where : where.parts().get(0);
+        Query query = new Query(where.of("DELETE FROM t WHERE " + first), 0);
+        return where.parts().size() == 1
+                && (where.is(end - 1, ";") || query.sql.isKeyword(query.tail, Set.of("ORDER", "LIMIT")));
+    }
+
+    List<Template> asStatements() throws SQLException {
+        if (!hasMoreThanACondition()) {
+            Template.condition(connection, where.toString());
+        }
+        String quoted = dialect.quoted(connection, table);
+        if (!dialect.hasTable(connection, table)) {
+            throw new IllegalArgumentException("there is no table " + table + dialect.namesAdvice(table));
+        }
+        String source = quoted + (hasAlias() ? " " + alias : "");
+        String condition = " WHERE " + where.parts().get(0).compact();
+        if (task instanceof Task.Update update) {
+            return List.of(where.of(
+                    "UPDATE " + source + " SET " + where.of(update.set()).compact() + condition));
+        }
+        String target = hasAlias() && !where.isPostgres() ? alias + " " : "";
+        Template delete = where.of("DELETE " + target + "FROM " + source + condition);
+        String archive = ((Task.Delete) task).archive();
+        if (archive == null) {
+            return List.of(delete);
+        }
+        if (!dialect.hasTable(connection, archive)) {
+            throw new IllegalArgumentException("there is no table " + archive + ". Create it like " + table + " first");
+        }
+        String columns = String.join(", ", dialect.columns(connection, table));
+        return List.of(
+                where.of("INSERT INTO " + dialect.quoted(connection, archive) + " (" + columns + ")"
+                        + dialect.overriding() + " SELECT " + columns + " FROM " + source + condition),
+                delete);
+    }
+}

@@ -1,0 +1,311 @@
+package dev.freno.client.change.script;
+
+import dev.freno.client.change.plan.ChangePlan;
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.Query.Source;
+import dev.freno.client.change.sql.Query.Span;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.Template;
+import dev.freno.client.change.sql.UniqueKey;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Splits a statement without {@code {chunk}} into chunks. It proposes tasks that mean the same as the statement, the
+ * best one first, and returns the first one that the engine accepts after asking the database.
+ */
+final class StatementSplitter {
+    /** MySQL refuses to read the changed table in a subquery. The engine does that with a key list. */
+    private static final int READS_TARGET_IN_MYSQL = 1093;
+
+    /** Without the right {@code SHOW VIEW}, an account can execute a statement on a view, but not explain it. */
+    static final int HIDDEN_VIEW_IN_MYSQL = 1345;
+
+    private final Connection connection;
+    private final Dialect dialect;
+
+    /** A task that the engine accepts, and the plan for it. */
+    record Split(Task task, ChangePlan plan) {}
+
+    StatementSplitter(Connection connection) throws SQLException {
+        this.connection = connection;
+        this.dialect = Dialect.of(connection);
+    }
+
+    /**
+     * The possible splits of a statement whose {@code WITH} is inlined, and to which {@link Guards} has no objection.
+     *
+     * @throws IllegalArgumentException if there is none
+     * @throws SQLException if the database refuses the statement itself
+     */
+    List<Task> splits(Template statement) throws SQLException {
+        validate(statement);
+        List<Task> tasks = splitsOfValid(statement);
+        if (tasks.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "freno finds no table in this statement that it could split into chunks");
+        }
+        return tasks;
+    }
+
+    private List<Task> splitsOfValid(Template statement) throws SQLException {
+        if (statement.is(0, "DELETE") || statement.is(0, "UPDATE")) {
+            return splitsOfChange(qualifyAssignments(new Query(statement, 0)));
+        }
+        Query query = drivingQuery(statement);
+        if (query == null) {
+            throw new IllegalArgumentException(
+                    "freno splits DELETE, UPDATE and INSERT … SELECT, which read their rows from a table");
+        }
+        if (query.is("SELECT")) {
+            checkReadsOfInsertedRows(query);
+        }
+        return alongSources(query, query.is("SELECT") ? query.sources : query.targets());
+    }
+
+    /** Splits a copy and the delete of the same rows, so that each chunk executes both in one transaction. */
+    Task splitMove(Template copy, Template delete) throws SQLException {
+        validate(copy);
+        validate(delete);
+        Query deleted = singleTable(delete);
+        Query copied = singleTable(copy);
+        if (deleted == null || copied == null) {
+            throw new IllegalStateException("not a move: " + copy);
+        }
+        // The engine recognises a move by the same text from FROM on.
+        Source source = deleted.sources.get(0);
+        String rows = deleted.sql.text(source.start(), deleted.tail);
+        copied = new Query(copy.of(copied.sql.replace(copied.sources.get(0).start(), copied.tail, rows)), copied.verb);
+        return new Task.Statements(null, List.of(copied.withChunk(source), deleted.withChunk(source)));
+    }
+
+    /** Whether the first statement copies the rows that the second one deletes. */
+    static boolean isMove(Template copy, Template delete) {
+        Query copied = copy.is(0, "INSERT") || copy.is(0, "REPLACE") ? singleTable(copy) : null;
+        Query deleted = delete.is(0, "DELETE") ? singleTable(delete) : null;
+        return copied != null && deleted != null && rows(copied).equals(rows(deleted));
+    }
+
+    private static List<String> rows(Query query) {
+        List<String> words =
+                new ArrayList<>(query.sql.words(query.sources.get(0).start(), query.where));
+        words.addAll(query.hasWhere() ? query.sql.words(query.where + 1, query.tail) : List.of("TRUE"));
+        return words;
+    }
+
+    /** The query of a statement that reads one table, without an alias if possible; null for other statements. */
+    private static @Nullable Query singleTable(Template statement) {
+        Query query = drivingQuery(statement);
+        if (query == null || query.sources.size() != 1 || !query.sources.get(0).isBare()) {
+            return null;
+        }
+        return query.is("DELETE")
+                ? TargetRows.withoutJoin(query, query.sources.get(0))
+                : TargetRows.withoutAlias(query);
+    }
+
+    /**
+     * The query that selects the rows of a statement: the statement itself, the {@code SELECT} of an {@code INSERT}, or
+     * the {@code DELETE} or {@code UPDATE} of a {@code WITH}. Null if there is none, as in {@code INSERT … VALUES}.
+     */
+    static @Nullable Query drivingQuery(Template statement) {
+        boolean isInsert = statement.is(0, "INSERT") || statement.is(0, "REPLACE");
+        Set<String> verbs = isInsert ? Set.of("SELECT") : Set.of("DELETE", "UPDATE");
+        int end = isInsert ? statement.find(0, "VALUES", "SET") : statement.tokens.size();
+        Query query = IntStream.range(0, end)
+                .filter(i -> statement.isVerb(i) && statement.isKeyword(i, verbs))
+                .mapToObj(i -> new Query(statement, i))
+                .findFirst()
+                .orElse(null);
+        return query == null || query.sources.isEmpty() ? null : query;
+    }
+
+    /** Has the database check the syntax, the names and the rights, without executing the statement. */
+    void validate(Template statement) throws SQLException {
+        try {
+            Sql.execute(connection, dialect.explain() + statement.with(alias -> "TRUE"));
+        } catch (SQLException refused) {
+            if (refused.getErrorCode() != READS_TARGET_IN_MYSQL && refused.getErrorCode() != HIDDEN_VIEW_IN_MYSQL) {
+                throw refused;
+            }
+        }
+    }
+
+    private List<Task> splitsOfChange(Query query) throws SQLException {
+        List<Source> targets = query.targets();
+        if (query.tail < query.end
+                || targets.stream().anyMatch(target -> target.table().isEmpty())) {
+            return List.of();
+        }
+        if (targets.size() != 1) {
+            return targets.isEmpty() ? List.of() : alongSources(query, query.sources);
+        }
+        List<Task> tasks = new ArrayList<>();
+        Query single = TargetRows.withoutJoin(query, targets.get(0));
+        if (single != null && (query.sources.size() == 1 || query.is("DELETE") || assignsFromOwnRow(single))) {
+            Query simple = single.sql.has(Set.of("SELECT"))
+                    ? TargetRows.withAntiJoins(TargetRows.withoutSelectOfOwnKeys(single, identifiers(targets.get(0))))
+                    : single;
+            tasks.add(TargetRows.task(simple));
+        }
+        if (query.sources.size() > 1) {
+            tasks.addAll(alongSources(query, targets));
+        }
+        return tasks;
+    }
+
+    private Set<String> identifiers(Source table) throws SQLException {
+        Set<String> identifiers = new HashSet<>();
+        List<String> key = UniqueKey.columns(connection, dialect, table.table());
+        if (key.size() == 1) {
+            identifiers.add(key.get(0).replaceAll("[`\"]", ""));
+        }
+        if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+            identifiers.add("ctid");
+        }
+        return identifiers;
+    }
+
+    /** Whether the new values need none of the joined tables. */
+    private boolean assignsFromOwnRow(Query withoutJoin) throws SQLException {
+        Template sql = withoutJoin.sql;
+        if (!sql.isPostgres() && withoutJoin.items(withoutJoin.assignments()).size() > 1) {
+            return false; // without a join, MySQL lets an assignment see the values of the assignments before it
+        }
+        try {
+            validate(sql.of(sql.replace(withoutJoin.where + 1, withoutJoin.tail, "FALSE")));
+            return true;
+        } catch (SQLException unknownColumn) {
+            throwUnlessFinal(unknownColumn);
+            return false;
+        }
+    }
+
+    private static List<Task> alongSources(Query query, List<Source> sources) {
+        return sources.stream()
+                .filter(source -> !source.table().isEmpty())
+                .<Task>map(source -> new Task.Statements(source.table(), List.of(query.withChunk(source))))
+                .toList();
+    }
+
+    /** In a join, MySQL finds the table of an assigned column by itself. The engine needs it to be named. */
+    private Query qualifyAssignments(Query query) throws SQLException {
+        Template sql = query.sql;
+        if (!query.is("UPDATE") || sql.isPostgres() || query.sources.size() == 1) {
+            return query;
+        }
+        Template qualified = sql;
+        List<Span> assignments = query.items(query.assignments());
+        for (int i = assignments.size() - 1; i >= 0; i--) {
+            int at = assignments.get(i).start();
+            List<String> name = sql.name(at);
+            for (Source source : name.size() == 1 ? query.sources : List.<Source>of()) {
+                if (!source.table().isEmpty()
+                        && dialect.columns(connection, source.table()).stream()
+                                .anyMatch(column -> sql.unquoted(column).equalsIgnoreCase(name.get(0)))) {
+                    qualified = sql.of(qualified.replace(at, at + 1, source.qualifier() + "." + sql.text(at, at + 1)));
+                    break;
+                }
+            }
+        }
+        return new Query(qualified, 0);
+    }
+
+    /**
+     * The plain {@code INSERT} does not see its own rows, but each chunk sees those of the chunks before. That makes no
+     * difference if the statement only looks for the copy of each row, by the row's key.
+     */
+    private void checkReadsOfInsertedRows(Query select) throws SQLException {
+        Template sql = select.sql;
+        List<Template.Use> uses = sql.tables();
+        Source first = select.sources.get(0);
+        for (Template.Use use : uses.subList(1, uses.size())) {
+            boolean isTarget = use.name().equalsIgnoreCase(uses.get(0).name())
+                    && dialect.quoted(connection, use.table())
+                            .equals(dialect.quoted(connection, uses.get(0).table()));
+            if (isTarget && use.at() != first.start() && !isLookedUpByKey(use, select, first)) {
+                throw new IllegalArgumentException("this statement reads " + use.table()
+                        + ", into which it inserts, so each chunk would see the rows of the chunks before it");
+            }
+        }
+    }
+
+    private boolean isLookedUpByKey(Template.Use use, Query select, Source copied) throws SQLException {
+        Template sql = select.sql;
+        List<String> key = copied.table().isEmpty()
+                ? List.of()
+                : UniqueKey.columns(connection, dialect, copied.table()).stream()
+                        .map(column -> sql.unquoted(column))
+                        .toList();
+        Query lookup = new Query(sql, use.query());
+        int open = sql.tokens.get(lookup.verb).group();
+        if (key.size() == 1 && sql.is(open - 1, "IN") && sql.is(open - 2, "NOT")) {
+            return select.isColumn(sql.name(sql.is(open - 4, ".") ? open - 5 : open - 3), copied, key.get(0));
+        }
+        List<Query.Equality> equalities = lookup.sources.stream()
+                .filter(source -> source.start() == use.at())
+                .flatMap(source -> lookup.equalities(source).stream())
+                .toList();
+        return !key.isEmpty()
+                && key.stream()
+                        .allMatch(column -> equalities.stream()
+                                .anyMatch(equality -> select.isColumn(equality.left(), copied, column)));
+    }
+
+    /** Throws the refusal of the first task if the engine accepts none. */
+    Split firstAccepted(List<Task> tasks) throws SQLException {
+        IllegalArgumentException firstRefusal = null;
+        for (Task task : tasks) {
+            try {
+                return new Split(task, accept(task));
+            } catch (IllegalArgumentException refused) {
+                firstRefusal = firstRefusal == null ? refused : firstRefusal;
+            }
+        }
+        throw Objects.requireNonNull(firstRefusal);
+    }
+
+    /** Plans a task as the engine will. */
+    ChangePlan accept(Task task) throws SQLException {
+        return ChangePlan.of(connection, dialect, task);
+    }
+
+    /** Lets a lost connection or a timeout pass, which say nothing about the statement. */
+    static void throwUnlessFinal(SQLException failure) throws SQLException {
+        if (SqlFailure.of(failure).kind() != SqlFailure.Kind.FINAL) {
+            throw failure;
+        }
+    }
+
+    /**
+     * For a {@code DELETE} with several aliases of one table, a statement that deletes the same rows by their keys;
+     * null for other statements.
+     */
+    @Nullable String selfJoinByKeys(Template statement) throws SQLException {
+        Query query = new Query(statement, 0);
+        List<Source> targets = statement.is(0, "DELETE") ? query.targets() : List.of();
+        if (targets.size() < 2 || targets.stream().map(Source::table).distinct().count() > 1) {
+            return null;
+        }
+        String table = targets.get(0).table();
+        List<String> key = UniqueKey.columns(connection, dialect, table);
+        return targets.stream()
+                .map(target -> "(" + String.join(", ", key) + ") IN (SELECT * FROM (SELECT DISTINCT "
+                        + key.stream()
+                                .map(column -> target.qualifier() + "." + column)
+                                .collect(Collectors.joining(", "))
+                        + " FROM " + query.from() + " WHERE " + query.condition() + ") AS found)")
+                .collect(Collectors.joining(" OR ", "DELETE FROM " + table + " WHERE ", ""));
+    }
+}

@@ -1,0 +1,94 @@
+package dev.freno.client.change.script;
+
+import dev.freno.client.change.script.Guards.Objection;
+import dev.freno.client.change.sql.SqlTokenizer;
+import dev.freno.client.change.sql.Template;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Divides the text of a script into statements, and applies the checks that need no database. */
+final class Statements {
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private static final int LONGEST_QUOTATION = 200;
+
+    private Statements() {}
+
+    /** The statements of some texts, without comments, and each on one line. */
+    static List<Template> read(SqlTokenizer tokenizer, List<String> texts) {
+        return texts.stream()
+                .map(text -> new Template(tokenizer, text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text))
+                .flatMap(text -> text.parts().stream())
+                .map(Template::compact)
+                .toList();
+    }
+
+    static boolean isBegin(Template statement) {
+        return statement.toString().matches("(?i)BEGIN( WORK| TRANSACTION)?|START TRANSACTION")
+                || statement.toString().matches("(?i)SET (SESSION |@@)?autocommit ?= ?(0|OFF|FALSE)");
+    }
+
+    static boolean isCommit(Template statement) {
+        return statement.toString().matches("(?i)(COMMIT|END)( WORK| TRANSACTION)?")
+                || statement.toString().matches("(?i)SET (SESSION |@@)?autocommit ?= ?(1|ON|TRUE)");
+    }
+
+    /**
+     * Applies the guards to all statements, so that one advice can answer all objections.
+     *
+     * @throws Refusal with advice that is not checked yet
+     */
+    static void applyGuards(List<Template> statements) {
+        List<String> causes = new ArrayList<>();
+        List<String> advice = new ArrayList<>();
+        boolean hasRemedy = true;
+        Template open = null;
+        for (Template statement : statements) {
+            open = isBegin(statement) ? statement : isCommit(statement) ? null : open;
+            Objection objection = objectionTo(statement);
+            String replacement = objection == null ? statement.toString() : objection.replacement();
+            if (objection != null) {
+                causes.add(cause(objection.cause(), statement));
+            }
+            hasRemedy &= replacement != null;
+            if (replacement != null && !replacement.isEmpty()) {
+                advice.add(replacement);
+            }
+        }
+        if (open != null && causes.isEmpty()) {
+            causes.add(cause("the script does not commit this transaction, but freno commits each chunk", open));
+            advice.add("COMMIT");
+        }
+        if (!causes.isEmpty()) {
+            throw new Refusal(String.join("\n", causes), hasRemedy ? advice : List.of());
+        }
+    }
+
+    private static @Nullable Objection objectionTo(Template statement) {
+        if (isBegin(statement) || isCommit(statement)) {
+            return null;
+        }
+        if (statement.isKeyword(0, Set.of("ROLLBACK", "ABORT"))) {
+            return new Objection("freno commits each chunk, so it cannot roll a script back. Use --dry-run", null);
+        }
+        if (SessionSettings.isSetting(statement)) {
+            return SessionSettings.objectionTo(statement);
+        }
+        if (!Guards.changesRows(statement)) {
+            return Guards.toOtherStatement(statement);
+        }
+        return statement.chunks().isEmpty()
+                ? Guards.toChange(WithQueries.inline(statement))
+                : Guards.toSessionState(statement);
+    }
+
+    /** A cause, followed by the statement that it is about. */
+    static String cause(String cause, Template statement) {
+        return cause + ":\n  " + abbreviated(statement.toString());
+    }
+
+    static String abbreviated(String sql) {
+        return sql.length() > LONGEST_QUOTATION ? sql.substring(0, LONGEST_QUOTATION) + " …" : sql;
+    }
+}

@@ -1,0 +1,135 @@
+package dev.freno.client.change.script;
+
+import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.Template;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Replaces the names that a {@code WITH} defines by subqueries, so that a statement begins with its verb. */
+final class WithQueries {
+    private static final Set<String> CHANGES = Set.of("DELETE", "UPDATE", "INSERT");
+
+    /**
+     * One query of a {@code WITH}.
+     *
+     * @param name the position of its name
+     * @param open the position of the parenthesis before its body
+     * @param end the position after its body
+     */
+    private record Definition(int name, int open, int end) {}
+
+    private WithQueries() {}
+
+    /** Returns the statement as it is if it has no {@code WITH}, or one that changes rows. */
+    static Template inline(Template statement) {
+        Template sql = statement;
+        while (true) {
+            int with = sql.find(0, "WITH");
+            List<Definition> definitions =
+                    with < sql.find(0, "SELECT", "DELETE", "UPDATE") ? definitions(sql, with) : List.of();
+            if (definitions.isEmpty()) {
+                return sql;
+            }
+            int main = definitions.get(definitions.size() - 1).end();
+            if (sql.isKeyword(definitions.get(0).open() + 1, CHANGES)) {
+                return definitions.size() == 1 ? withoutCount(sql, definitions.get(0)) : sql;
+            }
+            if (sql.is(with + 1, "RECURSIVE") || hasColumnList(sql, definitions)) {
+                return inlineAll(sql, with, definitions);
+            }
+            Definition first = definitions.get(0);
+            Template replaced = replaceUses(sql, first.end(), name(sql, first), sql.text(first.open(), first.end()));
+            sql = sql.of(
+                    definitions.size() == 1
+                            ? replaced.replace(with, main, "")
+                            : replaced.replace(first.name(), first.end() + 1, ""));
+        }
+    }
+
+    private static List<Definition> definitions(Template sql, int with) {
+        List<Definition> definitions = new ArrayList<>();
+        int name = sql.is(with + 1, "RECURSIVE") ? with + 2 : with + 1;
+        while (true) {
+            int open = sql.find(name, "AS") + 1;
+            while (sql.isKeyword(open, Set.of("NOT", "MATERIALIZED"))) {
+                open++;
+            }
+            if (sql.name(name).isEmpty() || !sql.is(open, "(")) {
+                return List.of();
+            }
+            int end = sql.closing(open) + 1;
+            definitions.add(new Definition(name, open, end));
+            if (!sql.is(end, ",")) {
+                return definitions;
+            }
+            name = end + 1;
+        }
+    }
+
+    private static String name(Template sql, Definition definition) {
+        return sql.text(definition.name(), definition.name() + 1);
+    }
+
+    private static boolean hasColumnList(Template sql, List<Definition> definitions) {
+        return definitions.stream().anyMatch(definition -> sql.is(definition.name() + 1, "("));
+    }
+
+    /** Each use gets the whole {@code WITH}, since its queries can refer to themselves. */
+    private static Template inlineAll(Template sql, int with, List<Definition> definitions) {
+        if (definitions.stream().anyMatch(definition -> sql.isKeyword(definition.open() + 1, CHANGES))) {
+            return sql;
+        }
+        int main = definitions.get(definitions.size() - 1).end();
+        List<String> names = definitions.stream()
+                .map(definition -> sql.unquoted(name(sql, definition)))
+                .toList();
+        Template replaced = sql;
+        List<Template.Use> uses = sql.tables();
+        for (int i = uses.size() - 1; i >= 0; i--) {
+            Template.Use use = uses.get(i);
+            if (use.at() >= main && names.stream().anyMatch(name -> isUseOf(sql, use, name))) {
+                replaced =
+                        replaceUse(replaced, use, "(" + sql.text(with, main) + " SELECT * FROM " + use.table() + ")");
+            }
+        }
+        return sql.of(replaced.replace(with, main, ""));
+    }
+
+    private static Template replaceUses(Template sql, int from, String name, String subquery) {
+        Template replaced = sql;
+        List<Template.Use> uses = sql.tables();
+        for (int i = uses.size() - 1; i >= 0; i--) { // from the end, so that earlier positions stay valid
+            if (uses.get(i).at() >= from && isUseOf(sql, uses.get(i), sql.unquoted(name))) {
+                replaced = replaceUse(replaced, uses.get(i), subquery);
+            }
+        }
+        return replaced;
+    }
+
+    /** In PostgreSQL, the table that a statement changes is never a query of its {@code WITH}. */
+    private static boolean isUseOf(Template sql, Template.Use use, String name) {
+        boolean isTarget = sql.is(use.at() - 1, "INTO")
+                || (sql.isPostgres() && (sql.is(use.at() - 1, "UPDATE") || sql.is(use.at() - 2, "DELETE")));
+        return !isTarget && sql.name(use.at()).size() == 1 && use.name().equalsIgnoreCase(name);
+    }
+
+    private static Template replaceUse(Template sql, Template.Use use, String subquery) {
+        boolean hasAlias = new Query(sql, use.query())
+                .sources.stream()
+                        .anyMatch(source ->
+                                source.start() == use.at() && !source.alias().isEmpty());
+        return sql.of(sql.replace(use.at(), use.at() + 1, subquery + (hasAlias ? "" : " AS " + use.table())));
+    }
+
+    /** {@code WITH d AS (DELETE … RETURNING …) SELECT count(*) FROM d} is that {@code DELETE}: freno prints the count. */
+    private static Template withoutCount(Template sql, Definition change) {
+        String main = sql.text(change.end(), sql.tokens.size());
+        boolean onlyCounts = main.matches("(?i)SELECT count ?\\( ?[*\\w]+ ?\\)( (AS )?\\w+)? FROM \\w+");
+        if (!onlyCounts || sql.is(change.open() + 1, "INSERT")) {
+            return sql;
+        }
+        Query query = new Query(sql, change.open() + 1);
+        return sql.of(sql.text(query.verb, query.find(query.tail, query.end, "RETURNING")));
+    }
+}

@@ -1,0 +1,28 @@
+package dev.freno.client.change.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds the columns that identify a row, also in the tables of a join, along which no job is split. */
+public final class UniqueKey {
+    private UniqueKey() {}
+
+    /** The quoted columns of the primary key, or else of a unique key without NULLs; empty if there is neither. */
+    public static List<String> columns(Connection connection, Dialect dialect, String table) throws SQLException {
+        return all(connection, dialect, table).stream().findFirst().orElse(List.of());
+    }
+
+    /** The same for all such keys of a table, the primary key first. */
+    public static List<List<String>> all(Connection connection, Dialect dialect, String table) throws SQLException {
+        String quoted = table.isEmpty() ? "" : dialect.quoted(connection, table);
+        List<Index> indexes = quoted.isEmpty() ? List.of() : Index.readAll(connection, dialect, quoted);
+        return indexes.stream()
+                .filter(Index::identifiesRows)
+                .sorted(Comparator.comparing(index -> !index.isPrimary()))
+                .map(index ->
+                        index.parts().stream().map(part -> part.column().name()).toList())
+                .toList();
+    }
+}

@@ -1,0 +1,369 @@
+package dev.freno.client.change.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.Step;
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs SQL as people paste it, and compares all tables with what the database leaves when it executes the same SQL. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class ScriptContract {
+    private static final List<String> TABLES = List.of("orders", "items", "old_orders", "totals");
+    private static final int CHUNK_ROWS = 70;
+
+    private Connection connection;
+    private boolean hasTables;
+    private int tests;
+
+    /** Connects to a schema that was empty before the first test. */
+    abstract Connection connect() throws SQLException;
+
+    @BeforeEach
+    void fillTables() throws SQLException {
+        connection = connect();
+        tests++;
+        if (!hasTables) {
+            hasTables = true;
+            sql(
+                    "CREATE TABLE numbers (n INT PRIMARY KEY)",
+                    IntStream.rangeClosed(1, 300)
+                            .mapToObj(n -> "(" + n + ")")
+                            .collect(Collectors.joining(", ", "INSERT INTO numbers VALUES ", "")),
+                    "CREATE TABLE orders (id INT PRIMARY KEY, customer INT, total INT, note VARCHAR(60))",
+                    "CREATE TABLE old_orders (id INT PRIMARY KEY, customer INT, total INT, note VARCHAR(60))",
+                    "CREATE TABLE items (id INT PRIMARY KEY, order_id INT, price INT)",
+                    "CREATE INDEX items_order ON items (order_id)",
+                    "CREATE TABLE totals (id INT PRIMARY KEY, total INT)");
+        }
+        for (String table : TABLES) {
+            sql("DELETE FROM " + table);
+        }
+        sql(
+                "INSERT INTO orders SELECT n, n % 40, n * 7 % 100, 'new' FROM numbers WHERE n <= 200",
+                "INSERT INTO items SELECT n, 1 + n * 13 % 120 * 2, n % 9 FROM numbers");
+    }
+
+    @AfterEach
+    void disconnect() throws SQLException {
+        connection.close();
+    }
+
+    void sql(String... statements) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    long count(String rows) throws SQLException {
+        return Long.parseLong(Sql.text(connection, "SELECT COUNT(*) FROM " + rows));
+    }
+
+    private String contents() throws SQLException {
+        StringBuilder contents = new StringBuilder();
+        for (String table : TABLES) {
+            contents.append(Sql.rows(connection, "SELECT * FROM " + table + " ORDER BY id"));
+        }
+        return contents.toString();
+    }
+
+    /** The contents after plain statements, which are rolled back. */
+    private String contentsAfter(String... statements) throws SQLException {
+        String before = contents();
+        connection.setAutoCommit(false);
+        sql(statements);
+        String after = contents();
+        connection.rollback();
+        connection.setAutoCommit(true);
+        assertThat(after).as("the plain statements change rows").isNotEqualTo(before);
+        return after;
+    }
+
+    static Task pasted(String... texts) {
+        return new Task.Statements(null, List.of(texts));
+    }
+
+    Script check(Task input) throws SQLException {
+        return Script.check(input, this::connect);
+    }
+
+    void run(Task input) throws SQLException {
+        assertThat(run(input, null, Integer.MAX_VALUE)).isTrue();
+    }
+
+    /**
+     * Runs a script as the command does. Returns whether it has finished.
+     *
+     * @param stopInJob the index of the job after whose first chunk the run stops
+     */
+    boolean run(Task input, @Nullable Long mostRows, int stopInJob) throws SQLException {
+        long typedNanos = System.nanoTime();
+        Script script = check(input);
+        ScriptRun run = new ScriptRun(script, mostRows, notice -> {});
+        List<ChangeJob> finished = new ArrayList<>();
+        for (Script.Job next : script.jobs()) {
+            String name = "test " + tests + " " + next.identity().hashCode();
+            ChangeJob.Options options = new ChangeJob.Options(name, typedNanos, Duration.ofSeconds(1), CHUNK_ROWS);
+            try (ChangeJob job = new ChangeJob(next.task(), options, run.begin(name, this::connect), notice -> {})) {
+                if (!finish(job, finished.size() == stopInJob)) {
+                    return false;
+                }
+                finished.add(job);
+            }
+        }
+        run.end();
+        for (ChangeJob job : finished) {
+            job.report();
+        }
+        return true;
+    }
+
+    private static boolean finish(ChangeJob job, boolean stops) throws SQLException {
+        while (true) {
+            Step step = job.next();
+            if (step instanceof Step.Failed failed) {
+                throw failed.failure().cause();
+            }
+            if ((step instanceof Step.Ready ready && ready.isDone())
+                    || (step instanceof Step.Done last && last.isLast())) {
+                return true;
+            }
+            if (stops && step instanceof Step.Done done && done.chunks() > 0) {
+                return false;
+            }
+        }
+    }
+
+    void assertSameAsPlain(Task input, String... plain) throws SQLException {
+        String expected = contentsAfter(plain);
+        run(input);
+        assertThat(contents()).isEqualTo(expected);
+    }
+
+    void assertSameAsPlain(String script) throws SQLException {
+        assertSameAsPlain(pasted(script), script.split(";", -1));
+    }
+
+    Refusal refusalOf(Task input) {
+        Refusal refusal = catchThrowableOfType(Refusal.class, () -> check(input));
+        assertThat(refusal).as("the refusal of " + input).isNotNull();
+        return refusal;
+    }
+
+    /** The advice runs as it is printed, and has the result of the statements that the user meant. */
+    void assertAdviceWorks(Task input, String cause, String meant) throws SQLException {
+        Refusal refusal = refusalOf(input);
+        assertThat(refusal).hasMessageContaining(cause);
+        assertSameAsPlain(new Task.Statements(null, refusal.advice()), meant.split(";", -1));
+    }
+
+    void assertNoAdvice(String script, String cause) {
+        Refusal refusal = refusalOf(pasted(script));
+        assertThat(refusal).hasMessageContaining(cause);
+        assertThat(refusal.advice()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM orders WHERE total < 20 OR customer IN (1, 2, 3)",
+                "UPDATE orders o SET total = o.total + 1 WHERE o.customer BETWEEN 5 AND 30",
+                "UPDATE orders o SET total = (SELECT SUM(price) FROM items i WHERE i.order_id = o.id) WHERE true",
+                "UPDATE orders o SET note = 'x' WHERE EXISTS (SELECT 1 FROM items orders WHERE orders.order_id = o.id)",
+                "DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders)",
+                "DELETE FROM orders WHERE id NOT IN (SELECT id FROM (SELECT id FROM orders ORDER BY id LIMIT 30) kept)",
+                "INSERT INTO old_orders SELECT * FROM orders",
+                "INSERT INTO totals SELECT o.id, SUM(price) FROM orders o JOIN items i ON order_id = o.id GROUP BY o.id",
+                "INSERT INTO totals WITH c AS (SELECT * FROM items) SELECT o.id, price FROM orders o JOIN c USING (id)",
+                "INSERT INTO totals SELECT id, 1 FROM orders o WHERE NOT EXISTS (SELECT 1 FROM totals t WHERE t.id = o.id)",
+                "DELETE FROM orders WHERE total < 50; DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders)",
+            })
+    void plainStatement_leavesTheSameRows(String script) throws SQLException {
+        assertSameAsPlain(script);
+    }
+
+    @Test
+    void script_withCommentsAndTransaction_leavesTheSameRows() throws SQLException {
+        assertSameAsPlain(
+                pasted("\uFEFF-- it's a purge; of orders\r\nBEGIN;\r\nDELETE FROM orders -- all; old\r\nWHERE total < 9"
+                        + " /* ; */;\r\n;UPDATE orders SET note = '; -- x' WHERE id > 150;\r\nCOMMIT;\r\n-- end"),
+                "DELETE FROM orders WHERE total < 9",
+                "UPDATE orders SET note = '; -- x' WHERE id > 150");
+    }
+
+    @Test
+    void copyAndDeleteOfTheSameRows_areOneJob() throws SQLException {
+        String script = "insert into old_orders select o.* from orders o where o.total<50;"
+                + " DELETE FROM orders WHERE orders.total < 50";
+        assertThat(run(pasted(script), null, 0)).isFalse();
+        assertThat(count("old_orders")).isPositive().isEqualTo(200 - count("orders"));
+        assertThat(count("orders WHERE total < 50")).isPositive();
+    }
+
+    @Test
+    void options_withAnAlias_findTheTable() throws SQLException {
+        assertSameAsPlain(
+                new Task.Delete("orders AS o", "o.total < 50", "old_orders"),
+                "INSERT INTO old_orders SELECT * FROM orders WHERE total < 50",
+                "DELETE FROM orders WHERE total < 50");
+        assertSameAsPlain(
+                new Task.Update("items i", "price = i.price + 1", "i.id > 9"),
+                "UPDATE items SET price = price + 1 WHERE id > 9");
+    }
+
+    /** The names of their jobs follow from the input, so that jobs of earlier releases resume. */
+    @Test
+    void optionsAndStatementsWithChunk_reachTheEngineUnchanged() throws SQLException {
+        for (Task input : List.of(
+                new Task.Delete("orders", "total < 5 -- small", null),
+                pasted("UPDATE orders  SET total = 1 WHERE {chunk};", "DELETE FROM orders WHERE id = 1 AND {chunk}"))) {
+            assertThat(check(input).jobs()).singleElement().satisfies(job -> {
+                assertThat(job.task()).isEqualTo(input);
+                assertThat(job.identity()).isEmpty();
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "DELETE FROM items; UPDATE orders SET total = 0 | WHERE true | DELETE FROM items; UPDATE orders SET total = 0",
+                "DELETE FROM orders ORDER BY id LIMIT 10 | no WHERE | DELETE FROM orders",
+                "DELETE FROM orders WHERE id IN (SELECT id FROM (SELECT id FROM orders WHERE total < 50 LIMIT 10) batch)"
+                        + " | body of a loop | DELETE FROM orders WHERE total < 50",
+                "DELETE FROM orders WHERE total < 9 OR total > 90 AND {chunk}"
+                        + " | outside of the chunk | DELETE FROM orders WHERE total < 9 OR total > 90",
+                "SELECT COUNT(*) FROM orders; DELETE FROM orders WHERE id > 9 | only DELETE | DELETE FROM orders WHERE id > 9",
+                "BEGIN; DELETE FROM orders WHERE id > 9 | does not commit | DELETE FROM orders WHERE id > 9",
+                "INSERT INTO old_orders SELECT * FROM orders WHERE id < 90; DELETE FROM orders WHERE id < 80"
+                        + " | begin to match after the copy"
+                        + " | INSERT INTO old_orders SELECT * FROM orders WHERE id < 90; DELETE FROM orders WHERE id < 80",
+            })
+    void refusal_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
+        assertAdviceWorks(pasted(script), cause, meant);
+    }
+
+    @Test
+    void refusal_ofALimitInTheOptions_hasAdviceThatWorks() throws SQLException {
+        assertAdviceWorks(
+                new Task.Delete("orders", "total < 50 LIMIT 10;", null),
+                "only a condition",
+                "DELETE FROM orders WHERE total < 50");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "UPDATE orders SET id = id + 1000 | changed twice",
+                "DELETE FROM orders WHERE no_such_column LIMIT 10 | no_such_column",
+                "INSERT INTO totals SELECT customer, SUM(total) FROM orders GROUP BY customer | whole table",
+                "INSERT INTO totals SELECT id, customer FROM orders WHERE customer NOT IN (SELECT total FROM totals)"
+                        + " | into which it inserts",
+                "INSERT INTO totals VALUES (1, 2) | from a table",
+                "CREATE TABLE ids (id INT); DELETE FROM orders WHERE id IN (SELECT id FROM ids) | only DELETE",
+                "BEGIN; DELETE FROM orders WHERE id > 9; ROLLBACK | --dry-run",
+                "-- nothing | there is no DELETE",
+            })
+    void refusal_whenNoStatementWouldBeAccepted_hasNoAdvice(String script, String cause) {
+        assertNoAdvice(script, cause);
+    }
+
+    @Test
+    void script_withAMistakeInItsLastStatement_changesNothing() throws SQLException {
+        assertThatExceptionOfType(SQLException.class)
+                .isThrownBy(() -> run(pasted("DELETE FROM items WHERE true; DELETE FROM orders WHERE totl < 5")))
+                .withMessageContaining("DELETE FROM orders WHERE totl < 5");
+        assertThat(count("items")).isEqualTo(300);
+    }
+
+    @Test
+    void script_afterAStop_repeatsNoFinishedStatement() throws SQLException {
+        String script = "UPDATE items SET price = price + 1 WHERE true;"
+                + "DELETE FROM orders WHERE total < (SELECT mean FROM (SELECT AVG(total) AS mean FROM orders) m);"
+                + "UPDATE orders SET total = total * 2 WHERE true";
+        String expected = contentsAfter(script.split(";", -1));
+        assertThat(run(pasted(script), null, 2)).isFalse();
+        assertThat(contents()).isNotEqualTo(expected);
+        run(pasted(script));
+        assertThat(contents()).isEqualTo(expected);
+        assertSameAsPlain(script); // once it has finished, the same script is new work
+    }
+
+    @Test
+    void atMost_whenALaterStatementMatchesMore_changesNothing() throws SQLException {
+        Task script = pasted("DELETE FROM orders WHERE id <= 10; DELETE FROM items WHERE id <= 100");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> run(script, 99L, Integer.MAX_VALUE))
+                .withMessageContainingAll("--at-most 99", "nothing was changed", "DELETE FROM items");
+        assertThat(count("orders")).isEqualTo(200);
+        assertThat(run(script, 100L, Integer.MAX_VALUE)).isTrue();
+        assertThat(count("items")).isEqualTo(200);
+    }
+
+    @Test
+    void atMost_whenAnEarlierStatementMakesMoreRowsMatch_stopsBeforeThem() throws SQLException {
+        Task script = pasted("DELETE FROM orders WHERE id <= 100;"
+                + " DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders)");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> run(script, 100L, Integer.MAX_VALUE))
+                .withMessageContaining("stops before this statement");
+        assertThat(count("items")).isEqualTo(300);
+    }
+
+    @Test
+    void moveOfParents_afterThatOfTheirChildren_isAccepted() throws SQLException {
+        sql(
+                "CREATE TABLE notes (id INT PRIMARY KEY, o INT, FOREIGN KEY (o) REFERENCES orders (id) ON DELETE CASCADE)",
+                "INSERT INTO notes SELECT id, id FROM orders");
+        try {
+            String move = "INSERT INTO old_%1$s SELECT * FROM %1$s WHERE %2$s; DELETE FROM %1$s WHERE %2$s;";
+            String parents = move.formatted("orders", "total < 50");
+            assertThat(refusalOf(pasted(parents))).hasMessageContaining("without a copy");
+            sql("CREATE TABLE old_notes (id INT PRIMARY KEY, o INT)");
+            run(pasted(move.formatted("notes", "o IN (SELECT id FROM orders WHERE total < 50)"), parents));
+            assertThat(List.of(count("old_orders"), count("old_notes"), count("notes")))
+                    .containsOnly(100L);
+        } finally {
+            sql("DROP TABLE notes");
+        }
+    }
+
+    /** Creates 20,000 events, of which each refers to an order twice: by an index, and without one. */
+    void createEvents(String analyze) throws SQLException {
+        sql(
+                "CREATE TABLE events (id INT PRIMARY KEY, indexed INT, unindexed INT)",
+                "INSERT INTO events SELECT a.n * 100 + b.n, a.n * 100 + b.n, a.n FROM numbers a, numbers b"
+                        + " WHERE a.n <= 200 AND b.n <= 100",
+                "CREATE INDEX events_indexed ON events (indexed)",
+                analyze + " events",
+                analyze + " orders");
+    }
+
+    List<String> warnings(Task input) throws SQLException {
+        return check(input).jobs().get(0).warnings();
+    }
+}

@@ -1,0 +1,139 @@
+package dev.freno.client.change.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.client.change.plan.Task;
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.MySqlServer;
+import dev.freno.lab.SharedLab;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** On MariaDB. */
+class ScriptIT extends ScriptContract {
+    private DatabaseServer server;
+
+    @BeforeAll
+    void start(TestInfo test) {
+        server = test.getTags().contains("mysql")
+                ? MySqlServer.start(Path.of(System.getProperty("mysql.root", "/")), 1)
+                : SharedLab.cluster().primary();
+        server.execute("CREATE DATABASE pasted");
+    }
+
+    @AfterAll
+    void stop() {
+        server.execute("DROP DATABASE pasted");
+        if (server instanceof MySqlServer mysql) {
+            mysql.close();
+        }
+    }
+
+    @Override
+    Connection connect() throws SQLException {
+        Connection connection = server.connect();
+        connection.setCatalog("pasted");
+        return connection;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "# orphans\nDELETE QUICK IGNORE i FROM items i LEFT JOIN orders o ON o.id = i.order_id WHERE o.id IS NULL",
+                "DELETE i.* FROM orders o LEFT JOIN items i ON o.id = i.order_id WHERE o.total < 50 AND i.price > 2",
+                "DELETE FROM i USING items i, orders o WHERE o.id = i.order_id AND (total < 9 OR price = 1)",
+                "DELETE i FROM items i JOIN orders USING (id) WHERE total < 50",
+                "DELETE a FROM orders a JOIN orders b ON b.customer = a.customer WHERE a.id < b.id",
+                "DELETE o, i FROM orders o LEFT JOIN items i ON (o.id = i.order_id) WHERE o.total < 90",
+                "DELETE i, o FROM items i JOIN orders o ON o.id = i.order_id WHERE i.price < 7",
+                "DELETE a, b FROM orders a, orders b WHERE a.id <= 100 AND b.id = 201 - a.id AND b.total < 50",
+                "UPDATE items i JOIN orders o ON o.id = i.order_id SET price = price + o.total WHERE o.customer > 3",
+                "UPDATE orders o LEFT JOIN items i ON i.order_id = o.id SET o.total = o.total + 1 WHERE i.id IS NULL",
+                "UPDATE orders o JOIN orders p ON p.id = o.customer SET o.note = CONCAT(o.note, p.total) WHERE true",
+                "UPDATE orders o JOIN items i ON i.order_id = o.id SET o.note = 'x', i.price = i.price + 1 WHERE true",
+                "UPDATE orders o LEFT JOIN (SELECT order_id, COUNT(*) n FROM items GROUP BY order_id) c"
+                        + " ON c.order_id = o.id SET o.total = c.n WHERE true",
+                "SET @old = 'ew', @new := 'ü''', @f = 1.5e0, @d = 2.50, @b = X'00ff', @none = NULL;"
+                        + " SELECT MAX(id) - 9 INTO @last FROM orders; SET SESSION sql_safe_updates = 0; UPDATE orders"
+                        + " SET note = CONCAT(REPLACE(note, @old, @new), @f / 7, @d, HEX(@b), IFNULL(@none, '-'))"
+                        + " WHERE id < @last",
+                "DELETE FROM items WHERE id > 50; SET @left = (SELECT COUNT(*) FROM items);"
+                        + " SET div_precision_increment = 1; UPDATE orders SET note = @left / 7 WHERE true",
+            })
+    void statementOfMySql_leavesTheSameRows(String script) throws SQLException {
+        assertSameAsPlain(script);
+    }
+
+    /** The SET was dropped, and the whole column became NULL. */
+    @Test
+    void set_beforeAStatementWithChunk_isExecuted() throws SQLException {
+        assertSameAsPlain(
+                pasted("SET @note = 'old'; UPDATE orders SET note = @note WHERE {chunk};"),
+                "UPDATE orders SET note = 'old'");
+    }
+
+    @Test
+    void variable_afterAStop_keepsItsValueUntilTheScriptEnds() throws SQLException {
+        Task script = pasted("SET @run = UUID(); UPDATE orders SET note = @run WHERE true");
+        assertThat(run(script, null, 0)).isFalse();
+        run(script);
+        assertThat(count("(SELECT DISTINCT note FROM orders) notes")).isOne();
+        sql("INSERT INTO old_orders SELECT * FROM orders");
+        run(script);
+        assertThat(count("orders JOIN old_orders USING (id, note)")).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "UPDATE orders SET total = 0 WHERE total > 9 ORDER BY id LIMIT 10 | body of a loop"
+                        + " | UPDATE orders SET total = 0 WHERE total > 9",
+                "SET @n = 9, lock_wait_timeout = 5; DELETE FROM orders WHERE id > @n | --lock-timeout"
+                        + " | DELETE FROM orders WHERE id > 9",
+                "DELETE a, b FROM orders a, orders b WHERE a.total = b.customer AND a.id < b.id | different chunks"
+                        + " | DELETE a, b FROM orders a, orders b WHERE a.total = b.customer AND a.id < b.id",
+            })
+    void refusalOfMySql_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
+        assertAdviceWorks(pasted(script), cause, meant);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "SET @old = 1; UPDATE orders SET note = @olde WHERE true | @olde is not set",
+                "SET @n = 0; UPDATE orders SET total = (@n := @n + 1) WHERE true | another value in each chunk",
+                "SET sql_log_bin = 0; DELETE FROM orders WHERE true | replicas",
+                "SET @@global.max_connections = 9; DELETE FROM orders WHERE true | cannot apply",
+                "DELETE o, i FROM orders o JOIN items i ON i.price = o.customer WHERE true | different chunks",
+                "UPDATE orders o JOIN orders p ON p.id = o.customer SET o.total = p.total + 1 WHERE true | order of the rows",
+            })
+    void refusalOfMySql_hasNoAdvice(String script, String cause) {
+        assertNoAdvice(script, cause);
+    }
+
+    @Test
+    void cost_ofAChunkThatReadsAWholeTable_isAvoidedOrAnnounced() throws SQLException {
+        createEvents("ANALYZE TABLE");
+        String grouped = "UPDATE orders o JOIN (SELECT %1$s, COUNT(*) n FROM events GROUP BY %1$s) c ON c.%1$s = o.id"
+                + " SET total = n WHERE true";
+        assertThat(warnings(pasted(grouped.formatted("indexed")))).isEmpty();
+        assertThat(warnings(pasted(grouped.formatted("unindexed"))))
+                .singleElement()
+                .asString()
+                .contains("each chunk reads all of events", "ALTER TABLE events ADD INDEX (unindexed)");
+        assertThat(warnings(pasted(
+                        "DELETE FROM events WHERE indexed IN (SELECT id FROM orders WHERE total < 50 AND {chunk})",
+                        "DELETE FROM orders WHERE total < 50 AND {chunk}")))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,130 @@
+package dev.freno.client.change.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.lab.LabConfig;
+import dev.freno.lab.PostgresCluster;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** On PostgreSQL. */
+class ScriptPostgresIT extends ScriptContract {
+    private PostgresCluster lab;
+
+    @BeforeAll
+    void start() {
+        lab = PostgresCluster.start(LabConfig.of(0));
+    }
+
+    @AfterAll
+    void stop() {
+        lab.close();
+    }
+
+    @Override
+    Connection connect() throws SQLException {
+        return lab.primary().connect();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DELETE FROM items i USING orders o WHERE o.id = i.order_id AND total < 50 AND i.price > 2",
+                "DELETE FROM ONLY orders WHERE total < 50",
+                "DELETE FROM orders WHERE id IN (SELECT id FROM orders ORDER BY total, id OFFSET 30)",
+                "DELETE FROM items WHERE id = 1 OR price = 3 AND order_id NOT IN (SELECT NULLIF(id, 7) FROM orders)",
+                "UPDATE items SET order_id = NULL WHERE id < 9; DELETE FROM items WHERE order_id NOT IN (SELECT id FROM"
+                        + " totals) AND id < 5; DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders);"
+                        + " DELETE FROM orders WHERE id NOT IN (SELECT order_id FROM items)",
+                "UPDATE items SET price = price + o.total FROM orders o WHERE o.id = order_id",
+                "WITH s AS (SELECT order_id AS o, SUM(price) FROM items GROUP BY 1), big AS (SELECT * FROM s WHERE sum > 5)"
+                        + " UPDATE orders SET total = sum FROM big WHERE o = id",
+                "WITH s AS MATERIALIZED (SELECT order_id, SUM(price) FROM items GROUP BY order_id)"
+                        + " UPDATE orders SET total = sum FROM s WHERE s.order_id = orders.id",
+                "WITH r AS (SELECT id, ROW_NUMBER() OVER (PARTITION BY customer ORDER BY id) n FROM orders)"
+                        + " UPDATE orders SET total = r.n FROM r WHERE r.id = orders.id",
+                "WITH r AS (SELECT id, ROW_NUMBER() OVER (PARTITION BY customer ORDER BY id) n FROM orders)"
+                        + " DELETE FROM orders USING r WHERE r.id = orders.id AND n > 2",
+                "WITH RECURSIVE r (n) AS (SELECT 1 UNION SELECT n + 3 FROM r WHERE n < 250)"
+                        + " DELETE FROM items WHERE id IN (SELECT n FROM r)",
+                "WITH gone AS (DELETE FROM orders WHERE total < 50 RETURNING *) INSERT INTO old_orders SELECT * FROM gone",
+                "WITH gone AS (DELETE FROM orders WHERE total < 50 RETURNING id) SELECT count(*) FROM gone",
+                "INSERT INTO totals SELECT customer, 1 FROM orders ON CONFLICT DO NOTHING",
+                "SET app.most = '50'; SET TIME ZONE 'Asia/Tokyo'; UPDATE orders SET note = to_timestamp(id)"
+                        + " WHERE total < current_setting('app.most')::int; RESET timezone;"
+                        + " UPDATE orders SET note = current_setting('app.most') WHERE id < 5",
+            })
+    void statementOfPostgresql_leavesTheSameRows(String script) throws SQLException {
+        assertSameAsPlain(script);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "DELETE FROM orders WHERE ctid IN (SELECT ctid FROM orders WHERE total < 50 LIMIT 9 FOR UPDATE SKIP LOCKED)"
+                        + " RETURNING id | body of a loop | DELETE FROM orders WHERE total < 50",
+                "WITH b AS (SELECT o.id, o.total FROM orders o WHERE o.total < 50 LIMIT 9) UPDATE orders"
+                        + " SET total = b.total + 50 FROM b WHERE b.id = orders.id"
+                        + " | body of a loop | UPDATE orders SET total = total + 50 WHERE total < 50",
+                "SET statement_timeout = 0; DELETE FROM orders WHERE id > 9 | --chunk-time | DELETE FROM orders WHERE id > 9",
+            })
+    void refusalOfPostgresql_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
+        assertAdviceWorks(pasted(script), cause, meant);
+    }
+
+    @Test
+    void searchPath_decidesWhichTableIsChanged() throws SQLException {
+        sql("CREATE SCHEMA other", "CREATE TABLE other.orders (LIKE orders INCLUDING ALL)");
+        sql("INSERT INTO other.orders SELECT * FROM orders");
+        run(pasted("SET search_path TO other, public; DELETE FROM orders WHERE id > 10"));
+        assertThat(count("other.orders")).isEqualTo(10);
+        assertThat(count("orders")).isEqualTo(200);
+    }
+
+    /** Behind PgBouncer, other clients get the session between two transactions. */
+    @Test
+    void settings_outliveNoTransaction() throws SQLException {
+        Script script = check(pasted("SET work_mem = '7MB'; DELETE FROM orders WHERE true"));
+        try (Connection session = connect()) {
+            Sessions sessions = new ScriptRun(script, null, notice -> {}).begin(null, () -> session);
+            Connection job = sessions.open();
+            for (boolean autoCommit : new boolean[] {true, false, false}) {
+                job.setAutoCommit(autoCommit);
+                assertThat(Sql.text(job, "SHOW work_mem")).isEqualTo("7MB");
+                if (!autoCommit) {
+                    job.commit();
+                }
+                assertThat(Sql.text(session, "SHOW work_mem")).isNotEqualTo("7MB");
+            }
+        }
+    }
+
+    @Test
+    void cost_ofAChunkThatReadsAWholeTable_isAvoidedOrAnnounced() throws SQLException {
+        createEvents("ANALYZE");
+        sql("ALTER ROLE CURRENT_USER SET random_page_cost = 1");
+        String grouped = "UPDATE orders o SET total = n FROM (SELECT %1$s, COUNT(*) n FROM events GROUP BY %1$s) c"
+                + " WHERE c.%1$s = o.id";
+        assertThat(warnings(pasted(grouped.formatted("indexed")))).isEmpty();
+        assertThat(warnings(pasted(grouped.formatted("unindexed"))))
+                .singleElement()
+                .asString()
+                .contains("each chunk reads all of events", "CREATE INDEX CONCURRENTLY ON events (unindexed)");
+        String unused = "id NOT IN (SELECT indexed FROM events)";
+        assertThat(warnings(pasted("DELETE FROM orders WHERE " + unused))).isEmpty();
+        assertThat(warnings(new Task.Delete("orders", unused, null)))
+                .singleElement()
+                .asString()
+                .endsWith("plain statement: DELETE FROM orders WHERE " + unused);
+    }
+}

@@ -105,7 +105,8 @@ final class CostCheck {
                 planCost = planCost < 0 ? stepCost : planCost;
                 Matcher scan = POSTGRESQL_SCAN.matcher(steps.getString(1));
                 // A scan that costs more than the whole plan ends early, as one for EXISTS does.
-                if (scan.find() && stepCost <= planCost
+                if (scan.find()
+                        && stepCost <= planCost
                         && (scan.group("type").equals("Seq") || Long.parseLong(scan.group("rows")) > LARGE_TABLE)) {
                     String name = scan.group("alias") == null ? scan.group("table") : scan.group("alias");
                     names.add(name.replace("\"", ""));

@@ -15,6 +15,8 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -76,6 +78,12 @@ final class ChangeCommand extends FrenoCommand {
             description =
                     "Change one chunk and roll it back; show some of the rows, and estimate the time if possible.")
     private boolean dryRun;
+
+    @Option(names = "--quiet", description = "Print nothing unless the job fails or is interrupted, as cron needs it.")
+    private boolean quiet;
+
+    @Option(names = "--json", description = "End with the result as JSON, and print all other lines to standard error.")
+    private boolean json;
 
     @Option(names = "--until", paramLabel = "HH:MM", description = "Stop at this time of day.")
     private @Nullable String until;
@@ -172,26 +180,46 @@ final class ChangeCommand extends FrenoCommand {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
         }
         LogLevels.quiet();
-        try (Terminal terminal = Terminal.standard(false, System.getenv())) {
-            ChangeRun run = new ChangeRun(change, url, age(), terminal);
-            run.logIn(); // until then, Ctrl-C ends the process as usual, even while it asks for the password
-            if (dryRun) {
-                run.tryOut();
-                return FINE;
+        try (Terminal terminal = openTerminal()) {
+            ChangeRun run = new ChangeRun(
+                    change,
+                    url,
+                    age(),
+                    dryRun,
+                    new ChangeRun.Output(
+                            terminal,
+                            quiet,
+                            work -> AdvisedCommand.of(spec.commandLine().getParseResult(), work)));
+            try {
+                run.logIn(); // until then, Ctrl-C ends the process as usual, even while it asks for the password
+                AtomicBoolean isInterrupted = stopOnSignals(run);
+                return !run.run() && isInterrupted.get() ? INTERRUPTED : FINE;
+            } finally {
+                if (json) {
+                    programOut().print(run.json());
+                }
             }
-            boolean[] isInterrupted = {false};
-            for (String signal : List.of("INT", "TERM")) {
-                Signals.handle(signal, () -> {
-                    if (isInterrupted[0]) {
-                        System.exit(INTERRUPTED); // the database does not answer
-                    }
-                    isInterrupted[0] = true;
-                    run.stop();
-                });
-            }
-            boolean isDone = run.run();
-            return isInterrupted[0] && !isDone ? INTERRUPTED : FINE;
         }
+    }
+
+    private Terminal openTerminal() {
+        return json
+                ? new Terminal(System.err, false, false, Optional::empty)
+                : Terminal.standard(quiet, System.getenv());
+    }
+
+    /** Returns whether a signal has arrived. A second signal ends the process, in case the database does not answer. */
+    private static AtomicBoolean stopOnSignals(ChangeRun run) {
+        AtomicBoolean isInterrupted = new AtomicBoolean();
+        for (String signal : List.of("INT", "TERM")) {
+            Signals.handle(signal, () -> {
+                if (isInterrupted.getAndSet(true)) {
+                    System.exit(INTERRUPTED);
+                }
+                run.stop();
+            });
+        }
+        return isInterrupted;
     }
 
     private Change change(DatabaseUrl url) {

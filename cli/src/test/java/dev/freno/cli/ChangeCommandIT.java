@@ -158,8 +158,8 @@ class ChangeCommandIT {
                 assertThat(job.out())
                         .contains(
                                 runs == 1
-                                        ? "An earlier run finished this job: 60,000 rows changed"
-                                        : "Done: 60,000 rows changed");
+                                        ? "An earlier run finished this job: 60,000 rows updated"
+                                        : "Done: 60,000 rows updated");
             }
             assertThat(count("times = " + runs)).isEqualTo(ROWS);
         }
@@ -176,7 +176,7 @@ class ChangeCommandIT {
         for (int runs = 1; runs <= 2; runs++) {
             try (FrenoProcess job = change("--name", "nightly", statement)) {
                 assertThat(job.awaitExit()).as(job.err()).isZero();
-                assertThat(job.out()).contains("Done: 60,000 rows changed");
+                assertThat(job.out()).contains("Done: 60,000 rows updated");
             }
             assertThat(count("times = " + runs)).isEqualTo(ROWS);
         }
@@ -224,7 +224,7 @@ class ChangeCommandIT {
     void dryRun_changesNothing() throws Exception {
         try (FrenoProcess job = change("--dry-run", "--delete-from", "t", "--where", "old")) {
             assertThat(job.awaitExit()).as(job.err()).isZero();
-            assertThat(job.out()).contains("rolled back: 500 would be deleted", "30,000 rows match");
+            assertThat(job.out()).contains("rolled back: 500 rows would be deleted", "30,000 rows match");
         }
         assertThat(count("old")).isEqualTo(ROWS / 2);
     }
@@ -241,7 +241,7 @@ class ChangeCommandIT {
                         "it says why", NodeFixture.SOON, () -> job.out().contains("has locked rows"));
                 other.rollback();
                 assertThat(job.awaitExit()).as(job.err()).isZero();
-                assertThat(job.out()).contains("rolled back: 500 would be deleted");
+                assertThat(job.out()).contains("rolled back: 500 rows would be deleted");
             }
         }
     }

@@ -72,7 +72,7 @@ class ChangeMySqlIT {
                 "--delete-from=found",
                 "--where=id in (select id from t) and sleep(12) = 0")) {
             assertThat(job.awaitExit()).isZero();
-            assertThat(job.out()).contains("Done: 1 rows deleted").doesNotContain("retrying");
+            assertThat(job.out()).contains("Done: 1 row deleted").doesNotContain("retrying");
         }
     }
 

@@ -88,7 +88,13 @@ final class Demo {
         Duration limit = Duration.ofMillis((long) (THRESHOLD * 1e3));
         Change.Guard guard = new Change.Guard(null, "", APP, limit, List.of(), false, List.of(), null);
         Change.Pace pace = new Change.Pace(Duration.ofMillis(50), limit, null, false);
-        new ChangeRun(new Change(work, "", guard, pace), scene.database(), Duration.ZERO, terminal).run();
+        new ChangeRun(
+                        new Change(work, "", guard, pace),
+                        scene.database(),
+                        Duration.ZERO,
+                        false,
+                        ChangeRun.Output.to(terminal))
+                .run();
     }
 
     private static boolean isFree(int port) {

@@ -1,118 +1,95 @@
 package dev.freno.cli.change;
 
-import dev.freno.client.Freno;
 import dev.freno.client.Throttler;
 import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.MatchCount;
 import dev.freno.client.change.RetryPolicy;
 import dev.freno.client.change.Step;
 import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
-/** Does the chunks of a job, one after the other, while freno permits. For one thread. */
+/** Runs the steps of one job, and asks the throttler for permission between them. For one thread. */
 final class ChangeLoop {
-
     private final Change change;
-    private final ChangeJob walk;
-    private final JobSessions sessions;
+    private final ChangeJob job;
+    private final RunContext run;
     private final ChangeView view;
     private final Throttler throttler;
-    private final RetryPolicy patience = new RetryPolicy();
-
+    private final RetryPolicy retries = new RetryPolicy();
     private Step.AfterStop afterStop = Step.AfterStop.RESUMES;
-    private boolean hasChanged;
 
-    ChangeLoop(Change change, ChangeJob walk, JobSessions sessions, ChangeView view, Freno freno, String store) {
+    ChangeLoop(Change change, ChangeJob job, RunContext run) {
         this.change = change;
-        this.walk = walk;
-        this.sessions = sessions;
-        this.view = view;
-        this.throttler = freno.throttler(change.guard().app(), store);
+        this.job = job;
+        this.run = run;
+        this.view = run.view();
+        this.throttler = run.throttler();
     }
 
-    boolean canResume() {
-        return afterStop != Step.AfterStop.STARTS_OVER;
-    }
-
-    /** Whether the job has changed anything. */
-    boolean hasChanged() {
-        return hasChanged;
+    /** What the same command would do if the run ended now. A job that has changed nothing can always be repeated. */
+    Step.AfterStop afterStop() {
+        return afterStop;
     }
 
     /**
-     * Returns when all is done.
+     * Returns when the job has reached its end.
      *
-     * @throws IllegalStateException if rows are left over
+     * @return how many rows the job had to keep
+     * @throws InterruptedException if the run was stopped
      */
-    void run() throws SQLException, InterruptedException {
-        Duration chunk = Duration.ZERO;
-        boolean isCounted = false;
-        while (true) {
-            switch (walk.next()) {
-                case Step.Ready ready -> {
-                    view.begins(ready);
-                    afterStop = ready.afterStop();
-                    if (ready.isDone()) {
-                        return;
-                    }
-                }
-                case Step.Noted noted -> {
-                    isCounted = true;
-                    counted(noted.rows());
-                }
-                case Step.Housekeeping _ -> patience.succeeded();
-                case Step.Done done -> {
-                    patience.succeeded();
-                    sessions.succeeded();
-                    hasChanged |= done.changed() > 0;
-                    chunk = done.time();
-                    view.progressed(done);
-                    if (done.isLast()) {
-                        if (done.changed() == 0) {
-                            sessions.hiddenRows(change.table()).ifPresent(view::say);
+    long run() throws SQLException, InterruptedException {
+        Duration chunkTime = Duration.ZERO;
+        boolean needsCount = run.countsRows();
+        Step.AfterStop afterFirstChange = afterStop;
+        try (BackgroundCount count =
+                new BackgroundCount(job, view, run.sessions().canceller())) {
+            while (true) {
+                switch (job.next()) {
+                    case Step.Ready ready -> {
+                        view.begins(change.table(), change.verb(), ready);
+                        afterFirstChange = ready.afterStop();
+                        if (ready.isDone()) {
+                            return 0;
                         }
-                        if (done.kept() > 0) {
-                            throw new IllegalStateException(done.kept() + " rows were kept, although they may match. "
-                                    + walk.keptRowsStatement());
+                        run.noteTableGrowth(ready.tables());
+                    }
+                    case Step.Noted noted -> {
+                        needsCount = false;
+                        view.counted(
+                                noted.rows(),
+                                view.changed(),
+                                noted.reason().isEmpty() ? "" : ". freno uses a key list, since " + noted.reason());
+                    }
+                    case Step.Housekeeping _ -> retries.succeeded();
+                    case Step.Done done -> {
+                        retries.succeeded();
+                        run.sessions().succeeded();
+                        chunkTime = done.time();
+                        view.progressed(done);
+                        afterStop = view.hasChangedRows() ? afterFirstChange : afterStop;
+                        if (done.isLast()) {
+                            if (done.changed() == 0) {
+                                run.sessions().hiddenRows(change.table()).ifPresent(view::say);
+                            }
+                            return done.kept();
                         }
-                        return;
+                        if (needsCount) {
+                            needsCount = false;
+                            count.start();
+                            run.stop().interruptibly(count::awaitHeadStart);
+                        }
+                        if (change.pace().isGentle()) {
+                            Duration rest = view.rest(change.pace().chunk());
+                            run.stop().interruptibly(() -> Thread.sleep(rest));
+                        }
+                        count.repeatIfDue();
                     }
-                    if (!isCounted) {
-                        isCounted = true;
-                        startCount();
-                    }
-                    if (change.pace().isGentle()) {
-                        TimeUnit.NANOSECONDS.sleep(
-                                view.rest(change.pace().chunk()).toNanos());
-                    }
+                    case Step.Failed(SqlFailure failure) ->
+                        run.pauseBeforeRetry(retries, failure, "retrying a chunk: " + failure.message());
                 }
-                case Step.Failed(SqlFailure failure) -> {
-                    sessions.failed(failure);
-                    patience.failed(failure, () -> view.say("retrying a chunk: " + failure.message()));
-                }
+                Duration lastChunkTime = chunkTime;
+                run.stop().interruptibly(() -> throttler.awaitPermission(lastChunkTime));
             }
-            throttler.awaitPermission(chunk);
         }
-    }
-
-    /** Counts the rows beside the job. */
-    private void startCount() throws SQLException {
-        MatchCount count = walk.startCount();
-        if (count != null) {
-            Thread.ofVirtual().start(() -> {
-                try {
-                    counted(count.rows());
-                } catch (SQLException over) {
-                    // The view shows how many rows the job has seen.
-                }
-            });
-        }
-    }
-
-    private void counted(long rows) {
-        view.say(change.table() + ": " + ChangeView.number(rows) + " rows match");
-        view.counted(rows, 0);
     }
 }

@@ -9,248 +9,319 @@ import dev.freno.client.Freno;
 import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
 import dev.freno.client.change.ChangeJob;
-import dev.freno.client.change.MatchCount;
-import dev.freno.client.change.RetryPolicy;
+import dev.freno.client.change.Step.AfterStop;
+import dev.freno.client.change.sql.Sessions;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One run of {@code freno change}, from the login to the last line. For one thread, but for {@link #stop}. */
+/** One run of {@code freno change}, from the login to the last line. For one thread, except for {@link #stop}. */
 public final class ChangeRun {
-    private static final long TICK_MILLIS = 200;
-    private static final long LOOK_MILLIS = 1_000;
-    private static final long REPLICAS_SECONDS = 60;
-    private static final long SILENT_SECONDS = 5;
-    private static final String STARTS_OVER =
-            "There is no checkpoint: the same command would start at the first row, and change rows a second time.";
-
     private final Change change;
     private final long typedNanos;
+    private final Output output;
+    private final ChangeLog log;
     private final ChangeView view;
-    private final Thread thread = Thread.currentThread();
+    private final StopSwitch stop = new StopSwitch();
     private Database database;
+    private boolean isFinished;
+    private long keptRows;
+    private @Nullable String error;
 
-    /** Why a commit did not end when that was last looked at. */
-    private String commit = "";
-
-    /** Why the job stops if another replica has joined. */
-    private volatile @Nullable String newcomer;
+    /** The rows that a dry run has changed and rolled back; null in a real run. */
+    private @Nullable RowTotals tried;
 
     /**
-     * Connects to nobody yet.
+     * Where and what a run prints.
+     *
+     * @param isQuiet whether lines are only printed if the run fails
+     * @param command makes a command line for the same database from the arguments that name other work
+     */
+    public record Output(Terminal terminal, boolean isQuiet, Function<List<String>, String> command) {
+        /** Prints all lines. */
+        public static Output to(Terminal terminal) {
+            return new Output(terminal, false, work -> "freno change " + String.join(" ", work));
+        }
+    }
+
+    /**
+     * Connects to no server yet.
      *
      * @param url with the account
-     * @param age for how long the command has been running
+     * @param age how long ago the command was started
      */
-    public ChangeRun(Change change, DatabaseUrl url, Duration age, Terminal terminal) {
+    public ChangeRun(Change change, DatabaseUrl url, Duration age, boolean isDryRun, Output output) {
         this.change = change;
         this.typedNanos = System.nanoTime() - age.toNanos();
         this.database = new Database(url);
-        this.view = new ChangeView(terminal, change.verb(), System::currentTimeMillis);
+        this.tried = isDryRun ? RowTotals.NONE : null;
+        this.output = output;
+        this.log = new ChangeLog(output.terminal(), output.isQuiet(), System::currentTimeMillis);
+        this.view = new ChangeView(log, change.verb(), System::currentTimeMillis);
     }
 
-    /** Ends the job after the chunk that it is at; any thread. */
+    /** Ends the run because of a signal, and returns at once; any thread. */
     public void stop() {
-        thread.interrupt();
+        stop.request(StopSwitch.Cause.SIGNAL);
     }
 
     /**
-     * Finds out whether the account is right, and asks for its password if it needs one and there is none. For the time
-     * before {@link #run} and {@link #tryOut}.
+     * Checks the account before {@link #run}, and asks for its password if the server needs one and none was found.
      *
-     * @throws IOException with a message for the one who started it
+     * @throws IOException with a message for the user
      */
     public void logIn() throws IOException {
         try {
             database = database.loggedIn();
         } catch (SQLException refused) {
-            throw database.explain(refused, change.task().text());
+            throw failure(database.explain(refused, change.task().text()));
         }
     }
 
     /**
-     * Does the work. Returns whether all is done.
+     * Runs or tries all jobs.
      *
-     * @throws IOException with a message for the one who started it
+     * @return false if the deadline or {@link #stop} has ended the run early
+     * @throws IOException with a message for the user
      */
     public boolean run() throws IOException {
-        return work(this::runJob);
-    }
-
-    /** Tries a chunk, and changes nothing. */
-    public void tryOut() throws IOException {
-        work(this::tryJob);
-    }
-
-    private interface Job {
-        boolean run(Freno freno, String store, Supplier<@Nullable String> newcomers)
-                throws SQLException, InterruptedException, IOException;
-    }
-
-    private boolean work(Job job) throws IOException {
-        Change.Guard guard = change.guard();
         try {
-            ServerRoles.require(database, guard);
-            if (guard.service() == null) {
-                try (WatchedDatabase node = WatchedDatabase.start(database, guard, view::say)) {
-                    return job.run(node.freno(), node.store(), node::newcomer);
-                }
-            }
-            try (Connection connection = database.connect()) {
-                view.say(database.title(connection) + ": asking "
-                        + guard.service().replaceFirst("//.*@", "//") + " about " + guard.store());
-            }
-            return job.run(service(guard.service()), guard.store(), () -> null);
+            watchAndRun();
         } catch (SQLException refused) {
-            throw database.explain(refused, change.task().text());
+            throw failure(database.explain(refused, change.task().text()));
         } catch (NotPermittedException | IllegalArgumentException | IllegalStateException wrong) {
-            throw new IOException(wrong.getMessage(), wrong);
-        } catch (InterruptedException stopped) {
-            return false;
+            throw failure(new IOException(wrong.getMessage(), wrong));
+        } catch (IOException failed) {
+            throw failure(failed);
         }
+        if (!isFinished && stop.cause() == StopSwitch.Cause.SIGNAL) {
+            log.printHeldBack();
+        }
+        return isFinished;
     }
 
-    /** With the token that all jobs have in their environment; a login can also be in the address. */
+    private IOException failure(IOException failure) {
+        error = String.valueOf(failure.getMessage());
+        log.printHeldBack();
+        return failure;
+    }
+
+    /** The outcome of {@link #logIn} and {@link #run} as one line of JSON, also if they have thrown. */
+    public String json() {
+        return view.result(stoppedBy(), error, tried, keptRows).json();
+    }
+
+    private StopSwitch.@Nullable Cause stoppedBy() {
+        if (isFinished) {
+            return null;
+        }
+        if (keptRows > 0) {
+            return StopSwitch.Cause.KEPT_ROWS;
+        }
+        StopSwitch.Cause requested = stop.cause();
+        boolean isRequested = requested == StopSwitch.Cause.NEW_REPLICA || (requested != null && error == null);
+        return isRequested ? requested : StopSwitch.Cause.ERROR;
+    }
+
+    private void watchAndRun() throws SQLException, IOException {
+        Change.Guard guard = change.guard();
+        ServerRoles.require(database, guard);
+        if (guard.service() == null) {
+            try (WatchedDatabase node = WatchedDatabase.start(database, guard, view::say)) {
+                runAsking(node.freno(), node.store(), node::newcomer);
+            }
+            return;
+        }
+        try (Connection connection = database.connect()) {
+            view.say(database.title(connection) + ": asking " + guard.service().replaceFirst("//.*@", "//") + " about "
+                    + guard.store());
+        }
+        runAsking(service(guard.service()), guard.store(), () -> null);
+    }
+
+    /** A client with the token from the environment. A login can also be part of the URL. */
     private static Freno service(String url) {
         String token = System.getenv().getOrDefault("FRENO_TOKEN", "").strip();
         return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
     }
 
-    private ChangeJob walk(JobSessions sessions, @Nullable String name) {
+    private void runAsking(Freno unobserved, String store, Supplier<@Nullable String> findNewReplica)
+            throws SQLException, IOException {
+        String app = change.guard().app();
+        Freno freno = tried == null
+                ? unobserved.withListener(view)
+                : unobserved.withListener(view).withListener(new FirstRefusal());
+        try (RunMonitor monitor = new RunMonitor(view, stop);
+                JobSessions sessions = new JobSessions(database, change.pace(), view::say)) {
+            stop.whenRequested(() -> sessions.canceller().stopJob(change.pace().statement()));
+            if (change.pace().limit() != null) {
+                monitor.stopAfter(change.pace().limit());
+            }
+            RunContext run =
+                    new RunContext(sessions, freno.throttler(app, store), view, stop, isPostgres(), !output.isQuiet());
+            if (tried != null) {
+                tryJobs(run);
+                return;
+            }
+            monitor.checkWhileHeld(
+                    () -> {
+                        var _ = freno.checkAsync(app, store);
+                    },
+                    change.guard().service() == null);
+            monitor.stopForNewReplicas(findNewReplica);
+            if (isPostgres()) {
+                monitor.explainWaitingCommits(database);
+            }
+            runJobs(run);
+            if (!isFinished && monitor.newReplica() != null) {
+                throw new IOException(monitor.newReplica());
+            }
+        }
+    }
+
+    private boolean isPostgres() {
+        return database.url().kind() == DatabaseUrl.Kind.POSTGRESQL;
+    }
+
+    private ChangeJob newJob(Change work, Sessions sessions, @Nullable String name) {
         return new ChangeJob(
-                change.task(),
+                work.task(),
                 new ChangeJob.Options(name, typedNanos, change.pace().chunk()),
                 sessions,
                 view::say);
     }
 
-    private String name() throws SQLException {
+    /** The schema is part of a job's name on PostgreSQL, where the same statement can mean the tables of another. */
+    private String currentSchema() throws SQLException {
+        if (!isPostgres()) {
+            return "";
+        }
         try (Connection connection = database.connect()) {
-            boolean hasSchemas = database.url().kind() == DatabaseUrl.Kind.POSTGRESQL;
-            return change.name(hasSchemas ? Sql.text(connection, "SELECT current_schema()") : "");
+            return Sql.text(connection, "SELECT current_schema()");
         }
     }
 
-    private boolean runJob(Freno freno, String store, Supplier<@Nullable String> newcomers)
-            throws SQLException, InterruptedException {
-        ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().name("freno-view").factory());
-        Freno asked = freno.withListener(view);
-        try (JobSessions sessions = new JobSessions(database, change.pace());
-                ChangeJob walk = walk(sessions, name())) {
-            ChangeLoop loop = new ChangeLoop(change, walk, sessions, view, asked, store);
-            follow(clock, asked, store, newcomers);
-            try {
-                loop.run();
-                view.end("");
-                walk.report();
-                return true;
-            } catch (InterruptedException stopped) {
-                view.end(loop.canResume() ? "The same command continues from here." : STARTS_OVER);
-                if (newcomer != null) {
-                    throw new IllegalStateException(newcomer, stopped);
-                }
-                return false;
-            } catch (SQLException failed) {
-                String next =
-                        loop.canResume() ? "When that is fixed, the same command continues from here." : STARTS_OVER;
-                view.end(loop.hasChanged() ? next : "");
-                throw failed;
-            } catch (IllegalStateException failed) {
-                view.end(""); // its message says what to do first
-                throw failed;
-            }
-        } finally {
-            clock.shutdownNow();
-        }
-    }
-
-    /** What happens beside the chunks. */
-    private void follow(
-            ScheduledExecutorService clock, Freno asked, String store, Supplier<@Nullable String> newcomers) {
-        var _ = clock.scheduleAtFixedRate(view::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-        // The question of a job that is held is answered seconds later. Its author wants to see the lag of now.
-        var _ = clock.scheduleAtFixedRate(
-                () -> {
-                    if (view.isHeld()) {
-                        var _ = asked.checkAsync(change.guard().app(), store);
+    /**
+     * Runs the jobs one after the other, until one does not finish. Their checkpoints are marked as reported only after
+     * the last line, so that a run that is stopped or killed before then does not repeat the finished jobs.
+     */
+    private void runJobs(RunContext run) throws SQLException, IOException {
+        List<ChangeJob> jobs = new ArrayList<>();
+        List<ChangeLoop> loops = new ArrayList<>();
+        try {
+            String schema = currentSchema();
+            for (Change work : List.of(change)) {
+                try (ChangeJob job = newJob(work, run.sessions(), work.name(schema))) {
+                    jobs.add(job);
+                    loops.add(new ChangeLoop(work, job, run));
+                    keptRows = loops.getLast().run();
+                    if (keptRows > 0) {
+                        throw endWithKeptRows(work.table(), jobs);
                     }
-                },
-                LOOK_MILLIS,
-                LOOK_MILLIS,
-                TimeUnit.MILLISECONDS);
-        var _ = clock.scheduleWithFixedDelay(this::lookAtCommit, SILENT_SECONDS, SILENT_SECONDS, TimeUnit.SECONDS);
-        Duration limit = change.pace().limit();
-        if (limit != null) {
-            var _ = clock.schedule(this::stop, limit.toMillis(), TimeUnit.MILLISECONDS);
+                }
+            }
+        } catch (InterruptedException stopped) {
+            view.endStopped(advice(loops, "The"));
+            return;
+        } catch (SQLException | IllegalArgumentException | IllegalStateException failed) {
+            if (isCausedByStop(failed)) {
+                view.endStopped(advice(loops, "The"));
+                return;
+            }
+            // The engine's own exceptions say what to do, which is not always to repeat the command.
+            boolean isFixable = failed instanceof SQLException && view.hasChangedRows();
+            if (view.hasChangedRows() || !(failed instanceof IllegalArgumentException)) {
+                view.endStopped(isFixable ? advice(loops, "When that is fixed, the") : "");
+            }
+            throw failed;
         }
-        var _ = clock.scheduleAtFixedRate(
-                () -> {
-                    newcomer = newcomers.get();
-                    if (newcomer != null) {
-                        stop();
-                    }
-                },
-                REPLICAS_SECONDS,
-                REPLICAS_SECONDS,
-                TimeUnit.SECONDS);
+        run.sessions().canceller().jobIsOver();
+        view.endFinished();
+        isFinished = true;
+        for (ChangeJob job : jobs) {
+            job.report();
+        }
     }
 
-    /** A commit that waits for a standby looks like a job that does nothing. */
-    private void lookAtCommit() {
-        if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL && !view.isHeld() && view.isSilent()) {
-            try (Connection other = database.connect()) {
-                String why = HeldBecause.commit(other);
-                if (!why.isEmpty() && !why.equals(commit)) {
-                    view.say(why);
-                }
-                commit = why;
-            } catch (SQLException lost) {
-                // The job notices, too.
+    /**
+     * A purge that has kept rows starts anew the next night. Other work stays finished, because a scheduler that retries
+     * after exit status 1 would otherwise update or insert all other rows a second time.
+     */
+    private IOException endWithKeptRows(String table, List<ChangeJob> jobs) throws SQLException {
+        String statement = jobs.getLast().keptRowsStatement();
+        boolean startsAnew = view.onlyRemovesRows();
+        view.endStopped(
+                startsAnew
+                        ? "The same command would start a new job."
+                        : "The same command changes no row again: give it another --name for a new job.");
+        if (startsAnew) {
+            for (ChangeJob job : jobs) {
+                job.report();
             }
         }
+        return new IOException(KeptRows.message(keptRows, table, statement, output.command()));
     }
 
-    /** Like the job itself, it gives slow statements more time, and waits for rows that others have locked. */
-    private ChangeJob.Trial trial(ChangeJob walk, JobSessions sessions) throws SQLException, InterruptedException {
-        RetryPolicy patience = new RetryPolicy();
-        long beganNanos = System.nanoTime();
-        while (true) {
-            try {
-                return walk.tryOut();
-            } catch (SQLException failed) {
-                SqlFailure failure = SqlFailure.of(failed);
-                Duration limit = change.pace().limit();
-                if (limit != null && System.nanoTime() - beganNanos > limit.toNanos()) {
-                    throw failed;
+    /** A check of the statement that was cancelled can surface as a refusal. */
+    private boolean isCausedByStop(Exception failed) {
+        Throwable cause = failed instanceof SQLException ? failed : failed.getCause();
+        return stop.cause() != null
+                && cause instanceof SQLException sql
+                && SqlFailure.of(sql).kind() != SqlFailure.Kind.FINAL;
+    }
+
+    /** What the same command would do now. In a script, the least reassuring answer of its jobs applies. */
+    private static String advice(List<ChangeLoop> loops, String opening) {
+        List<AfterStop> answers = loops.stream().map(ChangeLoop::afterStop).toList();
+        if (answers.contains(AfterStop.STARTS_OVER)) {
+            return "There is no checkpoint: the same command would start over, and could change other rows, or the same"
+                    + " rows a second time.";
+        }
+        return opening
+                + (answers.contains(AfterStop.REPEATS_SAFELY)
+                        ? " same command changes the remaining rows."
+                        : " same command continues from here.");
+    }
+
+    private void tryJobs(RunContext run) throws SQLException {
+        try {
+            RowTotals rows = RowTotals.NONE;
+            for (Change work : List.of(change)) {
+                stop.interruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
+                try (ChangeJob job = newJob(work, run.sessions(), null)) {
+                    rows = rows.plus(new ChangeTrial(work, job, run).run());
+                    tried = rows;
                 }
-                sessions.failed(failure);
-                patience.failed(
-                        failure,
-                        () -> view.say(
-                                failure.kind() == SqlFailure.Kind.BUSY
-                                        ? "waiting: another session has locked rows of this chunk"
-                                        : "trying again: " + failure.message()));
             }
+            isFinished = true;
+        } catch (InterruptedException stopped) {
+            // The line below reports it.
+        } catch (SQLException | IllegalArgumentException failed) {
+            if (!isCausedByStop(failed)) {
+                throw failed;
+            }
+        }
+        if (!isFinished) {
+            view.say("Stopped before the end of the dry run. Nothing was changed.");
         }
     }
 
-    /** Says why nothing happens yet. */
+    /** A dry run has no status line, so this says why nothing happens yet. */
     private final class FirstRefusal implements ThrottleListener {
-        private boolean isKnown;
+        private boolean isPrinted;
 
         @Override
         public synchronized void refused(Answer answer) {
-            if (!isKnown) {
-                isKnown = true;
+            if (!isPrinted) {
+                isPrinted = true;
                 view.say("waiting: " + HeldBecause.of(answer));
             }
         }
@@ -259,41 +330,5 @@ public final class ChangeRun {
         public void failed(Answer answer) {
             refused(answer);
         }
-    }
-
-    private boolean tryJob(Freno freno, String store, Supplier<@Nullable String> newcomers)
-            throws SQLException, InterruptedException {
-        freno.withListener(new FirstRefusal())
-                .throttler(change.guard().app(), store)
-                .awaitPermission(Duration.ZERO);
-        try (JobSessions sessions = new JobSessions(database, change.pace());
-                ChangeJob walk = walk(sessions, null)) {
-            ChangeJob.Trial trial = trial(walk, sessions);
-            view.say("Tried " + ChangeView.number(trial.rows()) + " rows in "
-                    + trial.time().toMillis() + " ms and rolled back: " + ChangeView.number(trial.changed())
-                    + " would be " + change.verb() + ".");
-            trial.examples().forEach(row -> view.say("  " + row));
-            trial.warnings().forEach(warning -> view.say("Warning: " + warning));
-            try {
-                MatchCount count = walk.startCount();
-                if (count != null) {
-                    long rows = count.rows();
-                    view.say(ChangeView.number(rows) + " rows match" + estimate(trial, rows));
-                }
-            } catch (SQLException failed) {
-                view.say("The rows that match cannot be counted, so the time is unknown: "
-                        + SqlFailure.of(failed).message());
-            }
-        }
-        return true;
-    }
-
-    /** By the trial, in which nothing was committed. */
-    private static String estimate(ChangeJob.Trial trial, long rows) {
-        if (trial.changed() == 0) {
-            return ".";
-        }
-        Duration all = trial.time().multipliedBy(rows).dividedBy(trial.changed());
-        return ": about " + ChangeView.time(all) + ", if nothing holds the job.";
     }
 }

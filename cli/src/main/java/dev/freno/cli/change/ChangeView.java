@@ -1,117 +1,151 @@
 package dev.freno.cli.change;
 
-import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.Words;
 import dev.freno.client.Answer;
 import dev.freno.client.ThrottleListener;
 import dev.freno.client.change.Step;
+import dev.freno.client.change.sql.TableCount;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows how far a job is, for how long it was held, and because of what: as a line that is redrawn in a terminal, and
- * as a line each half minute elsewhere.
+ * Reports on a run, which consists of one job for each statement of a script: how far the current job is, why it is
+ * held, and at the end the rows of each table. The status is a line that is redrawn in a terminal, and a log line every
+ * 30 seconds elsewhere.
  *
- * <p>Thread-safe: the job, its checks and the clock call it.
+ * <p>Thread-safe: the job, its checks, its count and a timer call it.
  */
 final class ChangeView implements ThrottleListener {
-    private static final long LINE_MILLIS = 30_000;
-    private static final int BAR = 24;
+    private static final long LOG_INTERVAL_MILLIS = 30_000;
+    private static final int BAR_WIDTH = 24;
 
-    /** The share that is shown before the end, which can come later than the numbers say. */
-    private static final double MOST = 0.99;
+    /** Shorter times are printed with tenths of a second. */
+    private static final int TENTHS_BELOW_SECONDS = 10;
 
-    private static final int TENTHS_SECONDS = 10;
+    /** A shorter hold does not appear in the status line. */
+    private static final long SHOWN_HOLD_MILLIS = 1_000;
 
-    /** A shorter wait is not worth a word. */
-    private static final long HELD_MILLIS = 1_000;
+    /** Shorter waits, added up, do not appear in the last line. */
+    private static final long SHOWN_WAIT_MILLIS = 100;
 
-    private final Terminal terminal;
-    private final String verb;
+    private static final String NEW_MATCHES = "began to match while the job ran.";
+
+    private final ChangeLog log;
     private final LongSupplier clock;
-    private final long beganMillis;
-    private final Forecast bySeen = new Forecast();
-    private final Forecast byChanged = new Forecast();
-    private long linedMillis;
-    private Step.@Nullable Done progress;
-    private long silentChunks = -1;
-    /** How many rows this run will change in all; 0 while that is not known. */
-    private long counted;
+    private final long runBeganMillis;
+    private final List<JobProgress> jobs = new ArrayList<>();
+    private final Set<String> printedNotes = new HashSet<>();
 
-    /** How many rows were left when they were last counted, and how many had been changed then. */
-    private long leftBefore;
+    /** The verb for the rows as long as the engine has reported no table. */
+    private String verb;
 
-    private long changedBefore;
-
-    private Step.Ready earlier = new Step.Ready("", "", 0, 0, false, false, List.of(), Step.AfterStop.RESUMES);
+    private String table = "";
+    private long jobBeganMillis;
+    private Duration heldBeforeJob = Duration.ZERO;
+    private long loggedMillis;
+    private long chunksAtLastPoll = -1;
     private boolean isOver;
     private @Nullable Answer refusal;
     private long refusedMillis;
     private Duration held = Duration.ZERO;
     private Duration slowed = Duration.ZERO;
 
-    /** How much of {@link #worked} was over with the last {@link #rest}. */
-    private Duration rested = Duration.ZERO;
+    /** The working time at the end of the previous {@link #rest}. */
+    private Duration workedAtLastRest = Duration.ZERO;
 
-    /**
-     * Of a job that begins now.
-     *
-     * @param verb what becomes of its rows, such as {@code deleted}
-     * @param clock milliseconds since 1970
-     */
-    ChangeView(Terminal terminal, String verb, LongSupplier clock) {
-        this.terminal = terminal;
+    /** The run begins now. The clock returns milliseconds since 1970. */
+    ChangeView(ChangeLog log, String verb, LongSupplier clock) {
+        this.log = log;
         this.verb = verb;
         this.clock = clock;
-        this.beganMillis = clock.getAsLong();
-        this.linedMillis = beganMillis;
+        this.runBeganMillis = clock.getAsLong();
+        this.loggedMillis = runBeganMillis;
     }
 
-    /** Prints a line that stays. In a log, nobody knows when it was written. */
-    synchronized void say(String line) {
-        terminal.say(terminal.isLive() ? line : Words.time(clock.getAsLong()) + "  " + line);
+    /** Prints a line that stays. */
+    void say(String line) {
+        log.say(line);
     }
 
-    /** How many rows this run has changed. */
+    /** Prints a line unless this run has printed it before. */
+    synchronized void sayOnce(String line) {
+        if (printedNotes.add(line)) {
+            say(line);
+        }
+    }
+
+    /** The next job begins, or resumes from its checkpoint. The table is empty if only the engine knows it. */
+    synchronized void begins(String jobTable, String jobVerb, Step.Ready ready) {
+        JobProgress job = new JobProgress(ready);
+        jobs.add(job);
+        table = jobTable.isEmpty() && !ready.tables().isEmpty()
+                ? ready.tables().getLast().table()
+                : jobTable;
+        verb = jobVerb;
+        jobBeganMillis = clock.getAsLong();
+        heldBeforeJob = held;
+        if (!ready.since().isEmpty() && !ready.isDone()) {
+            say("Resuming" + (ready.place().isEmpty() ? "" : " after the key " + ready.place())
+                    + " from the checkpoint of " + ready.since() + ": "
+                    + job.earlierRuns().describe("", verb) + " before");
+        }
+    }
+
+    /** How many rows the current job has changed in this run. */
     synchronized long changed() {
-        return progress == null ? 0 : progress.changed() - earlier.changed();
+        return jobs.getLast().changedInThisRun();
     }
 
     /**
-     * So many rows will still be changed, and perhaps more of them than before, although some were.
+     * Reports the result of a count.
      *
-     * @param changed how many this run had {@link #changed} when the database began to count
+     * @param changedBeforeCount the value of {@link #changed} when the count's snapshot was taken
+     * @param remark follows the first count in its line
      */
-    synchronized void counted(long left, long changed) {
-        long gone = changed - changedBefore;
-        long arrived = left - leftBefore + gone;
-        if (leftBefore > 0 && arrived > gone) {
-            say("More rows arrive than leave: " + number(arrived) + " new ones match, and " + number(gone) + " were "
-                    + verb + " meanwhile.");
+    synchronized void counted(long remaining, long changedBeforeCount, String remark) {
+        JobProgress job = jobs.getLast();
+        if (isOver || job.isFinished()) {
+            return;
         }
-        leftBefore = left;
-        changedBefore = changed;
-        counted = changed + left;
+        if (!job.hasCount()) {
+            long total = changedBeforeCount + remaining;
+            String count = job.changedInThisRun() == 0
+                    ? RowTotals.rowsMatch(total)
+                    : RowTotals.rows(total) + " matched at the start";
+            say((table.isEmpty() ? "" : table + ": ") + count + remark);
+        }
+        long changedBetweenCounts = changedBeforeCount - job.changedAtCount();
+        long arrived = job.recordCount(remaining, changedBeforeCount);
+        if (arrived > changedBetweenCounts) {
+            say("More rows arrive than leave: " + RowTotals.rows(arrived) + " began to match while the job "
+                    + job.allRuns().verb(verb) + " " + RowTotals.number(changedBetweenCounts) + ".");
+        }
     }
 
-    /** The job begins, or continues what earlier runs have done. */
-    synchronized void begins(Step.Ready ready) {
-        earlier = ready;
-        if (!ready.since().isEmpty() && !ready.isDone()) {
-            say("continues" + (ready.place().isEmpty() ? "" : " behind the key " + ready.place()) + ", from "
-                    + ready.since() + ": " + number(ready.changed()) + " rows were " + verb + " before");
-        }
-    }
-
-    synchronized void progressed(Step.Done latest) {
-        progress = latest;
+    synchronized void progressed(Step.Done chunk) {
+        JobProgress job = jobs.getLast();
+        job.add(chunk, Duration.ofMillis(clock.getAsLong() - jobBeganMillis), held.minus(heldBeforeJob));
         refusal = null;
-        bySeen.add(elapsed(), held, latest.seen() - earlier.seen());
-        byChanged.add(elapsed(), held, latest.changed() - earlier.changed());
+        if (job.excessRows() > 0 && !chunk.isLast()) {
+            sayOnce("There are more rows than were counted, because further rows " + NEW_MATCHES);
+        }
         tick();
+    }
+
+    /** PostgreSQL writes a new version of each updated row, which surprises people whose disk is half full. */
+    void noteTableGrowth(List<TableCount> tables) {
+        for (TableCount count : tables) {
+            if (count.action() == TableCount.Action.UPDATED) {
+                sayOnce("Note: PostgreSQL keeps the old version of each updated row until VACUUM, so " + count.table()
+                        + " and its indexes can double in size.");
+            }
+        }
     }
 
     @Override
@@ -134,147 +168,166 @@ final class ChangeView implements ThrottleListener {
         } else {
             held = held.plus(time);
         }
+        refusal = null;
     }
 
-    /** Whether no chunk was done since the last call. */
-    synchronized boolean isSilent() {
-        long chunks = progress == null ? 0 : progress.chunks();
-        boolean isSame = chunks == silentChunks;
-        silentChunks = chunks;
+    /** Whether no chunk was completed since the previous call. */
+    synchronized boolean isStalled() {
+        long chunks = jobs.stream().mapToLong(JobProgress::chunks).sum();
+        boolean isSame = chunks == chunksAtLastPoll;
+        chunksAtLastPoll = chunks;
         return isSame;
     }
 
-    /** Whether the job is held at the moment. */
+    /** The refusal that has held the job for at least this long; null if there is none. */
+    synchronized @Nullable Answer refusalFor(Duration atLeast) {
+        return clock.getAsLong() - refusedMillis >= atLeast.toMillis() ? refusal : null;
+    }
+
     synchronized boolean isHeld() {
         return refusal != null;
     }
 
     private Duration elapsed() {
-        return Duration.ofMillis(clock.getAsLong() - beganMillis);
+        return Duration.ofMillis(clock.getAsLong() - runBeganMillis);
     }
 
-    /** How long the job was not made to wait. */
-    private Duration worked() {
-        return elapsed().minus(held).minus(slowed);
-    }
-
-    /** How long to rest after a chunk: as long as it took, at most this. For one call after each. */
-    synchronized Duration rest(Duration most) {
-        Duration worked = worked();
-        Duration chunk = worked.minus(rested);
-        Duration rest = chunk.isNegative() ? Duration.ZERO : chunk.compareTo(most) < 0 ? chunk : most;
-        rested = worked.plus(rest);
+    /** How long {@code --gentle} rests after a chunk: as long as the chunk took, up to a limit. Call it once for each. */
+    synchronized Duration rest(Duration limit) {
+        Duration worked = elapsed().minus(held).minus(slowed);
+        Duration chunk = worked.minus(workedAtLastRest);
+        Duration rest = chunk.isNegative() ? Duration.ZERO : chunk.compareTo(limit) < 0 ? chunk : limit;
+        workedAtLastRest = worked.plus(rest);
         return rest;
     }
 
-    /** Shows what is new; to be called several times a second. */
+    /** Shows the status if that is due. Call it several times a second. */
     synchronized void tick() {
-        if (isOver) {
+        if (isOver || jobs.isEmpty()) {
             return;
         }
-        if (terminal.isLive()) {
-            terminal.redraw(List.of(bar() + line()));
-        } else if (clock.getAsLong() - linedMillis >= LINE_MILLIS) {
-            linedMillis = clock.getAsLong();
-            say(line());
+        if (log.isLive()) {
+            log.redraw(bar(jobs.getLast()) + status(jobs.getLast()));
+        } else if (clock.getAsLong() - loggedMillis >= LOG_INTERVAL_MILLIS) {
+            loggedMillis = clock.getAsLong();
+            say(status(jobs.getLast()));
         }
     }
 
-    private String bar() {
-        if (!isShareKnown()) {
-            return "";
+    private static String bar(JobProgress job) {
+        int filled = (int) (job.share() * BAR_WIDTH);
+        return job.isShareKnown() ? "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "]  " : "";
+    }
+
+    private String status(JobProgress job) {
+        String percent = Words.percent(job.share());
+        String share = job.isShareKnown() ? " ".repeat("100 %".length() - percent.length()) + percent + "  " : "";
+        long heldMillis = clock.getAsLong() - refusedMillis;
+        if (refusal != null && heldMillis >= SHOWN_HOLD_MILLIS) {
+            return share + "held for " + Words.span(heldMillis) + ": " + HeldBecause.of(refusal);
         }
-        int full = (int) (share() * BAR);
-        return "[" + "#".repeat(full) + ".".repeat(BAR - full) + "]  ";
+        RowTotals rows = job.allRuns();
+        boolean hasOneNumber = rows.tables().size() <= 1 || rows.isMove();
+        String progress = hasOneNumber
+                ? RowTotals.number(rows.isMove() ? rows.sum() / 2 : rows.sum()) + " " + rows.verb(verb) + "  "
+                        + RowTotals.number(job.rowsPerSecond()) + "/s"
+                : rows.describe("", verb);
+        return (share + progress + "  " + job.forecast(clock.getAsLong())).stripTrailing();
     }
 
-    /** How many rows a table has, the database may know from long ago, or not at all. */
-    private boolean isShareKnown() {
-        Step.Done latest = progress;
-        return latest == null || latest.isLast() || latest.about() > latest.seen() || counted > 0;
+    private RowTotals total(Function<JobProgress, RowTotals> ofJob) {
+        return jobs.stream().map(ofJob).reduce(RowTotals.NONE, RowTotals::plus);
     }
 
-    private double share() {
-        Step.Done latest = progress;
-        return latest == null
-                ? 0
-                : latest.isLast()
-                        ? 1
-                        : counted > 0
-                                ? Math.min(MOST, (double) latest.changed() / (earlier.changed() + counted))
-                                : latest.about() == 0 ? 0 : Math.min(MOST, (double) latest.seen() / latest.about());
+    private RowTotals thisRun() {
+        return total(JobProgress::allRuns).minus(total(JobProgress::earlierRuns));
     }
 
-    private String line() {
-        Answer why = refusal;
-        long heldMillis = why == null ? 0 : clock.getAsLong() - refusedMillis;
-        String share = isShareKnown() ? String.format(Locale.ROOT, "%3d %%  ", Math.round(100 * share())) : "";
-        if (why != null && heldMillis >= HELD_MILLIS) {
-            return share + "held for " + Words.span(heldMillis) + ": " + HeldBecause.of(why);
+    /** Whether this run has changed a row of any table. */
+    synchronized boolean hasChangedRows() {
+        return thisRun().sum() > 0;
+    }
+
+    /** Whether all jobs up to now delete or move rows, so that repeating them cannot change a row twice. */
+    synchronized boolean onlyRemovesRows() {
+        return jobs.stream()
+                .allMatch(job ->
+                        List.of("deleted", "moved").contains(job.allRuns().verb("")));
+    }
+
+    /** Prints the last line of a run whose jobs are all finished. */
+    synchronized void endFinished() {
+        isOver = true;
+        RowTotals earlier = total(JobProgress::earlierRuns);
+        if (!jobs.isEmpty() && jobs.stream().allMatch(JobProgress::wasFinishedEarlier)) {
+            say("An earlier run finished this job: " + earlier.describe("", verb)
+                    + ". Nothing was changed now. Run the same command again for a new job.");
+            return;
         }
-        return share + number(progress == null ? 0 : progress.changed()) + " " + verb + "  "
-                + number(Math.round(byChanged.speed())) + "/s" + end();
-    }
-
-    /** When the job will be done, as far as that can be known. */
-    private String end() {
-        Step.Done latest = progress;
-        // After the last row that matches, the job still has to read the others.
-        boolean isByChanged = changed() < MOST * counted;
-        long all = latest == null ? 0 : isByChanged ? counted : latest.about() - earlier.seen();
-        Duration rest = all <= 0 ? null : (isByChanged ? byChanged : bySeen).rest(all);
-        return rest == null
-                ? ""
-                : "  done " + (isByChanged ? "at " : "by ") + clockTime(clock.getAsLong() + rest.toMillis());
-    }
-
-    private static String clockTime(long millis) {
-        return Words.time(millis).replaceFirst(":\\d\\d$", "");
-    }
-
-    static String number(long count) {
-        return String.format(Locale.ROOT, "%,d", count);
+        RowTotals rows = thisRun();
+        say("Done: " + rows.describe("", verb) + (rows.tables().size() > 1 ? "," : "") + " in " + time(elapsed()) + "."
+                + excess() + waits()
+                + (earlier.sum() == 0 ? "" : " Earlier runs: " + earlier.describe("", verb) + "."));
     }
 
     /**
-     * Says what came of the job, as its last line.
+     * Prints the last line of a run that was stopped or has failed.
      *
-     * @param next what the same command does after a stop, as a sentence; empty if an error follows that says what to
-     *     do
+     * @param advice a sentence on what the same command would do; empty if an error follows that says what to do
      */
-    synchronized void end(String next) {
-        if (isOver) {
-            return;
-        }
+    synchronized void endStopped(String advice) {
         isOver = true;
-        Step.Done latest = progress;
-        String rows = number(latest == null ? earlier.changed() : latest.changed()) + " rows " + verb;
-        if (earlier.isDone()) {
-            say("An earlier run finished this job: " + rows
-                    + ". Nothing was changed now. Run the same command again for a new job.");
-        } else if (latest != null && latest.isLast()) {
-            say("Done: " + (earlier.seen() == 0 ? rows : number(changed()) + " rows " + verb) + " in "
-                    + time(elapsed()) + "." + waits()
-                    + (earlier.seen() == 0 ? "" : " Earlier runs had " + verb + " " + number(earlier.changed()) + "."));
-        } else {
-            say("Stopped" + (isShareKnown() ? " at " + Math.round(100 * share()) + " %" : "") + ": " + rows + "."
-                    + waits() + (next.isEmpty() ? "" : " " + next));
+        boolean hasShare = jobs.size() == 1
+                && !jobs.getLast().isFinished()
+                && jobs.getLast().isShareKnown();
+        RowTotals earlier = total(JobProgress::earlierRuns);
+        say("Stopped" + (hasShare ? " at " + Words.percent(jobs.getLast().share()) : "") + ": "
+                + thisRun().describe("", verb) + "." + excess() + waits()
+                + (refusal == null ? "" : " The job was waiting: " + HeldBecause.of(refusal) + ".")
+                + (earlier.sum() == 0 ? "" : " Earlier runs: " + earlier.describe("", verb) + ".")
+                + (advice.isEmpty() ? "" : " " + advice));
+    }
+
+    private String excess() {
+        long rows = jobs.stream().mapToLong(JobProgress::excessRows).sum();
+        return rows == 0 ? "" : " That is more than were counted: " + RowTotals.rows(rows) + " " + NEW_MATCHES;
+    }
+
+    private Duration heldInTotal() {
+        return refusal == null ? held : held.plusMillis(clock.getAsLong() - refusedMillis);
+    }
+
+    private String waits() {
+        String text = heldInTotal().toMillis() < SHOWN_WAIT_MILLIS ? "" : " Held for " + time(heldInTotal());
+        if (slowed.toMillis() >= SHOWN_WAIT_MILLIS) {
+            text += (text.isEmpty() ? " Slowed" : ", slowed") + " down for " + time(slowed);
         }
+        return text.isEmpty() ? "" : text + ".";
     }
 
     /** For example 0.4 s, 12 s or 3 h 05 min. */
     static String time(Duration time) {
-        return time.toSeconds() < TENTHS_SECONDS
+        return time.toSeconds() < TENTHS_BELOW_SECONDS
                 ? Words.amount(time.toMillis() / 1e3, "s")
                 : Words.span(time.toMillis());
     }
 
-    private String waits() {
-        Duration all = refusal == null ? held : held.plusMillis(clock.getAsLong() - refusedMillis);
-        String text = all.toMillis() < 100 ? "" : "held for " + time(all);
-        if (slowed.toMillis() >= 100) {
-            text += (text.isEmpty() ? "" : ", ") + "slowed down for " + time(slowed);
-        }
-        return text.isEmpty() ? "" : " " + Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
+    /**
+     * The outcome up to now.
+     *
+     * @param tried the rows that a dry run has changed and rolled back; null in a real run
+     */
+    synchronized ChangeResult result(
+            StopSwitch.@Nullable Cause stoppedBy, @Nullable String error, @Nullable RowTotals tried, long keptRows) {
+        return new ChangeResult(
+                stoppedBy,
+                error,
+                tried != null,
+                tried == null ? thisRun() : tried,
+                tried == null ? total(JobProgress::allRuns) : tried,
+                keptRows,
+                elapsed(),
+                heldInTotal(),
+                slowed);
     }
 }

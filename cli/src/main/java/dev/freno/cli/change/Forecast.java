@@ -7,11 +7,13 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a job will be done: what is left, at the speed of the second half of its work so far. That forgets how it began, with small chunks, and is not misled by
- * rows that do not match, which take next to no time. Holds are rare and uneven, so their share is that of the whole time. For one thread.
+ * Estimates when a job will be done, from its speed during the second half of its working time so far. That leaves out
+ * the small chunks at the start. Holds are rare and uneven, so their share is taken from the whole time.
+ *
+ * <p>For one thread.
  */
 final class Forecast {
-    /** Before that, it would change all the time. */
+    /** An earlier estimate would change too often to be useful. */
     static final Duration FIRST = Duration.ofMinutes(1);
 
     private static final double LEAST_SHARE = 0.01;
@@ -20,10 +22,10 @@ final class Forecast {
     private final Deque<Sample> samples = new ArrayDeque<>();
     private Duration gap = Duration.ZERO;
 
-    /** @param worked how long the job was not held until then */
+    /** The progress at one moment; {@code worked} is the elapsed time without holds. */
     private record Sample(Duration at, Duration worked, long done) {}
 
-    /** So much was done after so long, and for how long of that the job was held. */
+    /** Records the rows done after the time {@code at}, of which the job spent {@code held} waiting. */
     void add(Duration at, Duration held, long done) {
         if (!samples.isEmpty() && at.minus(samples.getLast().at()).compareTo(gap) < 0) {
             return;
@@ -46,7 +48,7 @@ final class Forecast {
         }
     }
 
-    /** How much is done each second, holds included. */
+    /** Rows per second, holds included. */
     double speed() {
         if (samples.isEmpty()) {
             return 0;
@@ -63,7 +65,7 @@ final class Forecast {
         return seconds <= 0 ? 0 : (last.done() - middle.done()) / seconds * worked;
     }
 
-    /** How long the rest will take; null while that is too early to say. */
+    /** The time until {@code total} rows are done; null while it is too early to estimate. */
     @Nullable Duration rest(long total) {
         double speed = speed();
         if (speed <= 0

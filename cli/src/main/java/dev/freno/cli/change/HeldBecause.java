@@ -5,8 +5,9 @@ import dev.freno.client.Answer;
 import dev.freno.client.change.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 
-/** Why a job is held, in the words of its author. */
+/** Explains why a job is held, in terms of the database instead of freno's metrics. */
 final class HeldBecause {
     private static final String COMMIT =
             "SELECT current_setting('synchronous_standby_names') FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
@@ -14,7 +15,7 @@ final class HeldBecause {
 
     private HeldBecause() {}
 
-    /** Why a commit of the job does not end, as far as PostgreSQL says; empty otherwise. */
+    /** A sentence if a commit of this account waits for a synchronous standby of PostgreSQL; empty otherwise. */
     static String commit(Connection other) throws SQLException {
         String standbys = Sql.text(other, COMMIT);
         return standbys.isEmpty()
@@ -22,9 +23,22 @@ final class HeldBecause {
                 : "the commit waits for a synchronous standby: synchronous_standby_names is '" + standbys + "'";
     }
 
+    /** How to run without a replica that holds the job by its lag; empty for any other refusal. */
+    static String ignoreAdvice(Answer refusal) {
+        boolean isLag = refusal.reason().equals("THRESHOLD_EXCEEDED")
+                && !List.of("load", "busy", "slots", "archiver").contains(refusal.metric());
+        return !isLag || refusal.host().isEmpty()
+                ? ""
+                : "If " + host(refusal) + " is delayed on purpose, --ignore " + host(refusal)
+                        + " lets the job run without waiting for it.";
+    }
+
+    private static String host(Answer refusal) {
+        return refusal.host().orElse("").replaceFirst(":(3306|5432)$", "").replaceFirst("^(standby|slot)\\.", "");
+    }
+
     static String of(Answer refusal) {
-        String host =
-                refusal.host().orElse("").replaceFirst(":(3306|5432)$", "").replaceFirst("^(standby|slot)\\.", "");
+        String host = host(refusal);
         if (host.equals("standbys")) {
             return "the account may not see how far the standbys are behind: GRANT pg_monitor to it";
         }
@@ -33,7 +47,7 @@ final class HeldBecause {
         }
         double value = refusal.value().getAsDouble();
         return switch (refusal.metric()) {
-            case "load" -> Math.round(value) + " sessions are at work on " + host;
+            case "load" -> Words.counted((int) Math.round(value), "session is", "sessions are") + " at work on " + host;
             case "busy" -> Words.tenths(value) + " sessions are at work on " + host;
             case "slots" ->
                 "the replication slot " + host + " keeps " + Words.percent(value) + " of what it may keep of the log";

@@ -8,128 +8,163 @@ import dev.freno.client.change.sql.SqlFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a job: those of its user, which give way to others. A chunk that takes too long is ended by the
- * server. The next one gets twice the time, since it may have to read past millions of deleted rows; when chunks
- * succeed again, that ends. For the thread of the job, but for the transactions that only read.
+ * Opens the connections of a run, and gives each transaction limits that protect the application: a lock timeout, a
+ * statement timeout, and a timeout for idle transactions.
+ *
+ * <p>After the server has ended a slow chunk, the next chunk gets twice the time, since it may have to read past
+ * millions of deleted rows. The limit shrinks again when chunks succeed.
+ *
+ * <p>For the job's thread. Other threads may use it for counts.
  */
 final class JobSessions implements Sessions, AutoCloseable {
     private static final int MOST_DOUBLINGS = 7;
 
-    /** After so many chunks, statements may take half as long. */
+    /** After this many successful chunks, the statement timeout is halved. */
     private static final int CHUNKS_PER_HALVING = 100;
 
-    /** How long the server may look for the rows of a job. */
-    private static final Duration SEARCH = Duration.ofHours(1);
+    private static final Duration SEARCH_TIMEOUT = Duration.ofHours(1);
 
-    /** MySQL goes on to count even if the job is gone. */
-    private static final Duration COUNT = Duration.ofMinutes(1);
+    /** A count only improves the forecast, and its snapshot delays vacuum and purge. */
+    private static final Duration COUNT_TIMEOUT = Duration.ofMinutes(1);
 
-    /** A commit can take long. */
-    private static final Duration SILENCE = Duration.ofMinutes(2);
+    /** Added to the statement timeout for the socket, because a commit can wait for a synchronous replica. */
+    private static final Duration NETWORK_TIMEOUT = Duration.ofMinutes(2);
+
+    /** Releases the locks of a job that was suspended in a chunk, or whose machine is gone. */
+    private static final Duration IDLE_TRANSACTION_TIMEOUT = Duration.ofSeconds(10);
+
+    /** MySQL only has a timeout for idle sessions. A job that is held for longer connects again. */
+    private static final Duration MYSQL_IDLE_SESSION_TIMEOUT = Duration.ofMinutes(2);
 
     /**
-     * How long a transaction may be left alone by a job that was suspended, or whose machine is gone. Others wait for
-     * its rows.
+     * Makes PostgreSQL 14 and later end a statement within a second of {@code kill -9}. Older versions lack the setting,
+     * and servers on Windows refuse it, so it is only set on platforms that are known to have it.
      */
-    private static final Duration LEFT_ALONE = Duration.ofSeconds(10);
-
-    /**
-     * MySQL has no such limit for transactions, only one for sessions. A job that is held for longer connects again.
-     */
-    private static final Duration LEFT_ALONE_BY_MYSQL = Duration.ofMinutes(2);
+    private static final String CHECK_CLIENT_CONNECTION =
+            "CASE WHEN current_setting('client_connection_check_interval', true) = '0' AND version() LIKE '%linux%'"
+                    + " THEN set_config('client_connection_check_interval', '1000', true) END";
 
     private final Database database;
     private final Change.Pace pace;
-    private @Nullable StatementLimit limit;
+    private final StatementCanceller canceller;
+    private @Nullable StatementLimit statementLimit;
 
-    /** The limit of the job's own session, which MySQL and MariaDB remember. */
-    private @Nullable Limited limited;
+    /** The limits that were last set on the job's own session. On MySQL and MariaDB they outlive the transaction. */
+    private @Nullable SessionLimits sessionLimits;
 
     private int doublings;
-    private int chunks;
+    private int successfulChunks;
 
-    private record Limited(Connection connection, Duration statement) {}
+    private record SessionLimits(Connection connection, Duration statementTimeout) {}
 
-    JobSessions(Database database, Change.Pace pace) {
+    /** Connects to no server yet. The warnings are sentences, and can come from any thread. */
+    JobSessions(Database database, Change.Pace pace, Consumer<String> warnings) {
         this.database = database;
         this.pace = pace;
+        this.canceller = new StatementCanceller(database, warnings);
     }
 
     @Override
     public Connection open() throws SQLException {
-        return database.connect();
+        return canceller.connect();
     }
 
-    /** Gives way to others, and does not wait forever for a server that is gone. */
     @Override
     public void begin(Connection connection, Purpose purpose) throws SQLException {
-        Duration statement =
+        Duration statementTimeout =
                 switch (purpose) {
                     case CHANGE -> pace.statement().multipliedBy(1L << doublings);
-                    case SEARCH -> SEARCH;
-                    case COUNT -> COUNT;
+                    case SEARCH -> SEARCH_TIMEOUT;
+                    case COUNT -> COUNT_TIMEOUT;
                 };
-        Duration longest = statement.plus(pace.lock());
-        Limited its = new Limited(connection, statement);
+        Duration withLockWait = statementTimeout.plus(pace.lock());
+        SessionLimits limits = new SessionLimits(connection, statementTimeout);
+        Map<String, String> postgresIdentity = Map.of();
         if (database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
-            // Only for the transaction: behind a pooler, others get the session next. Keys are read as texts, and a
-            // role can have fewer digits.
-            Sql.text(
-                    connection,
-                    "SELECT set_config('lock_timeout', ?, true), set_config('statement_timeout', ?, true),"
-                            + " set_config('idle_in_transaction_session_timeout', ?, true),"
-                            + " set_config('extra_float_digits', '3', true)",
-                    Long.toString(Math.max(1, pace.lock().toMillis())),
-                    Long.toString(longest.toMillis()),
-                    Long.toString(LEFT_ALONE.toMillis()));
-        } else if (!its.equals(limited)) {
-            limitMySql(connection, statement);
+            postgresIdentity = limitPostgres(connection, withLockWait);
+        } else if (!limits.equals(sessionLimits)) {
+            limitMySql(connection, statementTimeout);
             if (purpose != Purpose.COUNT) {
-                limited = its;
-                watch(connection, longest);
+                sessionLimits = limits;
+                killSlowStatements(connection, withLockWait);
             }
         }
         connection.setNetworkTimeout(
-                Runnable::run, Math.toIntExact(SILENCE.plus(longest).toMillis()));
+                Runnable::run,
+                Math.toIntExact(NETWORK_TIMEOUT.plus(withLockWait).toMillis()));
+        CancellableSession session = CancellableSession.behind(connection);
+        if (session != null) {
+            session.began(purpose, postgresIdentity);
+        }
     }
 
-    private void limitMySql(Connection connection, Duration statement) throws SQLException {
-        long lock = Math.max(1, pace.lock().plusMillis(999).toSeconds()); // MariaDB takes 0 for not at all
-        Sql.execute(connection, "SET innodb_lock_wait_timeout = " + lock + ", lock_wait_timeout = " + lock);
-        if (!Database.isMariaDb(connection)) {
+    /**
+     * The settings end with the transaction, because a pooler gives the session to another application afterwards.
+     * {@code extra_float_digits} keeps a role's setting from rounding keys, which are read as text.
+     */
+    private Map<String, String> limitPostgres(Connection connection, Duration statementTimeout) throws SQLException {
+        return Sql.rows(
+                        connection,
+                        "SELECT set_config('lock_timeout', ?, true), set_config('statement_timeout', ?, true),"
+                                + " set_config('idle_in_transaction_session_timeout', ?, true),"
+                                + " set_config('extra_float_digits', '3', true), " + CHECK_CLIENT_CONNECTION + ", "
+                                + CancellableSession.POSTGRES_IDENTITY,
+                        Long.toString(Math.max(1, pace.lock().toMillis())),
+                        Long.toString(statementTimeout.toMillis()),
+                        Long.toString(IDLE_TRANSACTION_TIMEOUT.toMillis()))
+                .getFirst();
+    }
+
+    private void limitMySql(Connection connection, Duration statementTimeout) throws SQLException {
+        // In whole seconds, and MariaDB would take 0 for "do not wait".
+        long lockSeconds = Math.max(1, pace.lock().plusMillis(999).toSeconds());
+        String lockTimeouts = "SET innodb_lock_wait_timeout = " + lockSeconds + ", lock_wait_timeout = " + lockSeconds;
+        if (Database.isMariaDb(connection)) {
+            // Versions before 10.3 skip the executable comment.
             Sql.execute(
                     connection,
-                    "SET wait_timeout = " + LEFT_ALONE_BY_MYSQL.toSeconds() + ", max_execution_time = "
-                            + statement.toMillis());
-            return;
+                    lockTimeouts + ", max_statement_time = " + (lockSeconds + statementTimeout.toMillis() / 1e3)
+                            + " /*M!100300 , idle_transaction_timeout = " + IDLE_TRANSACTION_TIMEOUT.toSeconds()
+                            + " */");
+        } else {
+            Sql.execute(
+                    connection,
+                    lockTimeouts + ", wait_timeout = " + MYSQL_IDLE_SESSION_TIMEOUT.toSeconds()
+                            + ", max_execution_time = " + statementTimeout.toMillis());
         }
-        if (!Database.value(connection, "SHOW VARIABLES LIKE 'idle_transaction_timeout'")
-                .isEmpty()) { // since 10.3
-            Sql.execute(connection, "SET idle_transaction_timeout = " + LEFT_ALONE.toSeconds());
-        }
-        Sql.execute(connection, "SET max_statement_time = " + (lock + statement.toMillis() / 1e3));
     }
 
-    private void watch(Connection connection, Duration longest) throws SQLException {
+    private void killSlowStatements(Connection connection, Duration timeout) throws SQLException {
         if (!Database.isMariaDb(connection)) {
-            limit = limit == null ? new StatementLimit(database) : limit;
-            limit.watch(connection, longest);
+            statementLimit = statementLimit == null ? new StatementLimit(database) : statementLimit;
+            statementLimit.watch(connection, timeout);
         }
     }
 
-    /** Why a job may have found no rows in a table, as a sentence. */
-    Optional<String> hiddenRows(String table) throws SQLException {
-        try (Connection connection = open()) {
-            return Optional.of(database.hiddenRows(connection, table)).filter(why -> !why.isEmpty());
+    /** A sentence that says why the job may have found no rows in the table, such as row level security. */
+    Optional<String> hiddenRows(String table) {
+        if (database.url().kind() != DatabaseUrl.Kind.POSTGRESQL) {
+            return Optional.empty();
         }
+        try (Connection connection = database.connect()) {
+            return Optional.of(database.hiddenRows(connection, table)).filter(why -> !why.isEmpty());
+        } catch (SQLException unknown) {
+            return Optional.empty(); // a missing hint is no reason to report a finished job as failed
+        }
+    }
+
+    StatementCanceller canceller() {
+        return canceller;
     }
 
     void succeeded() {
-        if (doublings > 0 && ++chunks % CHUNKS_PER_HALVING == 0) {
+        if (doublings > 0 && ++successfulChunks % CHUNKS_PER_HALVING == 0) {
             doublings--;
         }
     }
@@ -142,8 +177,9 @@ final class JobSessions implements Sessions, AutoCloseable {
 
     @Override
     public void close() {
-        if (limit != null) {
-            limit.close();
+        canceller.jobIsOver();
+        if (statementLimit != null) {
+            statementLimit.close();
         }
     }
 }

@@ -9,12 +9,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends statements that take too long on MySQL. It has a limit only for {@code SELECT}, and executes any other statement to its end even if the client is gone.
+ * Kills statements that take too long on MySQL. Its {@code max_execution_time} only applies to {@code SELECT}, so a second
+ * connection polls the process list.
  *
  * <p>Thread-safe.
  */
 final class StatementLimit implements AutoCloseable {
-    private static final long LOOK_SECONDS = 5;
+    private static final long POLL_SECONDS = 5;
     private static final String SERVER = "SELECT @@server_uuid";
 
     private final Database database;
@@ -28,13 +29,13 @@ final class StatementLimit implements AutoCloseable {
     }
 
     /** From now on, limits the statements of this connection instead of the one before. */
-    synchronized void watch(Connection connection, Duration most) throws SQLException {
+    synchronized void watch(Connection connection, Duration timeout) throws SQLException {
         session = new Session(
                 Long.parseLong(Sql.text(connection, "SELECT CONNECTION_ID()")),
                 Sql.text(connection, SERVER),
-                most.toSeconds());
+                timeout.toSeconds());
         if (thread == null) {
-            thread = Thread.ofVirtual().name("freno-statement-limit").start(this::look);
+            thread = Thread.ofVirtual().name("freno-statement-limit").start(this::poll);
         }
     }
 
@@ -42,34 +43,31 @@ final class StatementLimit implements AutoCloseable {
         return session;
     }
 
-    private void look() {
+    private void poll() {
         try {
             while (true) {
-                lookWhileConnected();
-                TimeUnit.SECONDS.sleep(LOOK_SECONDS);
+                TimeUnit.SECONDS.sleep(POLL_SECONDS); // first, so that a short job needs no second connection
+                pollWhileConnected();
             }
         } catch (InterruptedException closed) {
             // The job is over.
         }
     }
 
-    private void lookWhileConnected() throws InterruptedException {
+    private void pollWhileConnected() throws InterruptedException {
         try (Connection connection = database.connect()) {
             while (true) {
-                TimeUnit.SECONDS.sleep(LOOK_SECONDS);
                 Session watched = session();
-                if (watched == null) {
-                    continue;
-                }
-                if (!Sql.text(connection, SERVER).equals(watched.server)) {
-                    return; // the name leads to another server by now
+                if (watched == null || !Sql.text(connection, SERVER).equals(watched.server)) {
+                    return; // after a failover, the host name leads to another server
                 }
                 if (isSlow(connection, watched)) {
                     Sql.execute(connection, "KILL QUERY " + watched.id);
                 }
+                TimeUnit.SECONDS.sleep(POLL_SECONDS);
             }
         } catch (SQLException lost) {
-            // The job notices, too, and connects again.
+            // The next poll connects again.
         }
     }
 

@@ -8,6 +8,8 @@ import dev.freno.client.Answer;
 import dev.freno.client.CheckService;
 import dev.freno.client.Freno;
 import dev.freno.client.change.Step;
+import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableCount.Action;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,7 +28,36 @@ class ChangeViewTest {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private long now = 1_000_000;
-    private final ChangeView view = new ChangeView(terminal(), "deleted", () -> now);
+    private final ChangeView view = view(terminal());
+
+    private ChangeView view(Terminal terminal) {
+        return new ChangeView(new ChangeLog(terminal, false, () -> now), "deleted", () -> now);
+    }
+
+    private Terminal liveTerminal() {
+        return new Terminal(
+                new PrintStream(out, true, StandardCharsets.UTF_8), true, false, () -> Optional.of(WindowSize.USUAL));
+    }
+
+    private static List<TableCount> deleted(long rows) {
+        return List.of(new TableCount("orders", Action.DELETED, rows));
+    }
+
+    private static Step.Ready ready(String key, String since, long seen, long changed, boolean isDone) {
+        return new Step.Ready(key, since, seen, changed, false, isDone, deleted(changed), Step.AfterStop.RESUMES);
+    }
+
+    private static Step.Done chunk(long seen, long estimate, long changed, boolean isLast) {
+        return chunk(seen, estimate, deleted(changed), isLast);
+    }
+
+    private static Step.Done chunk(long seen, long estimate, List<TableCount> tables, boolean isLast) {
+        return new Step.Done(2, seen, estimate, tables.getFirst().rows(), "", Duration.ZERO, isLast, tables, 0);
+    }
+
+    private void begin() {
+        view.begins("orders", "deleted", ready("", "", 0, 0, false));
+    }
 
     private Terminal terminal() {
         return new Terminal(new PrintStream(out, true, StandardCharsets.UTF_8), false, false, Optional::empty);
@@ -45,7 +76,7 @@ class ChangeViewTest {
     }
 
     private void progressed(long changed, boolean finished) {
-        view.progressed(new Step.Done(2, changed, 2_000, changed, "", Duration.ZERO, finished, List.of(), 0));
+        view.progressed(chunk(changed, 2_000, changed, finished));
     }
 
     /** Passes half a minute, after which there is a line. */
@@ -56,9 +87,11 @@ class ChangeViewTest {
         return said();
     }
 
-    /** Without the time at the beginning. */
+    /** Without the date and time, which each line of a log must begin with. */
     private String said() {
-        return out.toString(StandardCharsets.UTF_8).strip().replaceFirst("^[-\\d ]*\\d\\d:\\d\\d:\\d\\d +", "");
+        return out.toString(StandardCharsets.UTF_8)
+                .strip()
+                .replaceFirst("^\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d +", "");
     }
 
     /** With --gentle, the job rested for --chunk-time after each chunk, however short that was. */
@@ -78,8 +111,9 @@ class ChangeViewTest {
 
     @Test
     void line_hasTheShareThePaceAndTheEnd() {
+        begin();
         progressed(0, false);
-        view.counted(2_000, 0);
+        view.counted(2_000, 0, "");
         now += 60_000;
         progressed(600, false);
         assertThat(line()).startsWith("30 %  600 deleted  10/s  done at ");
@@ -88,25 +122,25 @@ class ChangeViewTest {
     /** Jobs on new tables of PostgreSQL stood at 0 % until they were done. */
     @Test
     void line_ofATableOfUnknownSize_hasNoShare() {
-        view.progressed(new Step.Done(2, 600, 0, 600, "", Duration.ZERO, false, List.of(), 0));
+        begin();
+        view.progressed(chunk(600, 0, 600, false));
         assertThat(line()).startsWith("600 deleted  ");
         out.reset();
-        view.end("");
+        view.endStopped("");
         assertThat(said()).startsWith("Stopped: 600 rows deleted.");
     }
 
     /** It is on the pages, too. */
     @Test
     void bar_isWhatTheManualShows() throws IOException {
-        Terminal live = new Terminal(
-                new PrintStream(out, true, StandardCharsets.UTF_8), true, false, () -> Optional.of(WindowSize.USUAL));
-        ChangeView drawn = new ChangeView(live, "deleted", () -> now);
-        drawn.progressed(new Step.Done(1, 0, 2_000_000, 0, "", Duration.ZERO, false, List.of(), 0));
-        drawn.counted(1_200_000, 0);
+        ChangeView drawn = view(liveTerminal());
+        drawn.begins("orders", "deleted", ready("", "", 0, 0, false));
+        drawn.progressed(chunk(0, 2_000_000, 0, false));
+        drawn.counted(1_200_000, 0, "");
         now += 60_000;
-        drawn.progressed(new Step.Done(2, 600_000, 2_000_000, 600_000, "", Duration.ZERO, false, List.of(), 0));
+        drawn.progressed(chunk(600_000, 2_000_000, 600_000, false));
 
-        String line = "[############............]   50 %  600,000 deleted  10,000/s  done at ";
+        String line = "[############............]   50 %  600,000 deleted  10,000/s  done at";
         assertThat(out.toString(StandardCharsets.UTF_8)).contains(line);
         for (String page : List.of("../README.md", "../docs/change.md")) {
             assertThat(Files.readString(Path.of(page))).contains(line);
@@ -115,6 +149,7 @@ class ChangeViewTest {
 
     @Test
     void line_whileTheJobIsHeld_saysBecauseOfWhatAndForHowLong() {
+        begin();
         progressed(600, false);
         view.refused(answer("db3:3306", "lag"));
         now += 12_000;
@@ -127,15 +162,16 @@ class ChangeViewTest {
 
     @Test
     void counted_whenMoreRowsArriveThanLeave_saysSo() {
+        begin();
         progressed(0, false);
-        view.counted(1_000, 0);
+        view.counted(1_000, 0, "");
         progressed(200, false);
-        view.counted(900, 200);
-        assertThat(out.toString(StandardCharsets.UTF_8)).isEmpty();
+        view.counted(900, 200, "");
+        assertThat(said()).isEqualTo("orders: 1,000 rows match");
         progressed(300, false);
-        view.counted(950, 300);
+        view.counted(950, 300, "");
         assertThat(out.toString(StandardCharsets.UTF_8))
-                .contains("More rows arrive than leave: 150 new ones match, and 100 were deleted meanwhile.");
+                .contains("More rows arrive than leave: 150 rows began to match while the job deleted 100.");
     }
 
     /**
@@ -144,69 +180,153 @@ class ChangeViewTest {
      */
     @Test
     void counted_whileRowsAreDeleted_hasEachOnce() {
-        view.progressed(new Step.Done(1, 0, 2_000, 0, "", Duration.ZERO, false, List.of(), 0));
+        begin();
+        view.progressed(chunk(0, 2_000, 0, false));
         long before = view.changed();
         progressed(500, false);
-        view.counted(1_000, before);
+        view.counted(1_000, before, "");
         assertThat(line()).startsWith("50 %  500 deleted");
     }
 
     /** The rows of the run before were missing in the total if the count had begun before the first chunk. */
     @Test
     void counted_inAContinuedJob_addsWhatTheRunBeforeHasDone() {
-        view.begins(new Step.Ready("", "", 1_000, 1_000, false, false, List.of(), Step.AfterStop.RESUMES));
+        view.begins("orders", "deleted", ready("", "", 1_000, 1_000, false));
         long before = view.changed();
         progressed(1_000, false);
-        view.counted(1_000, before);
+        view.counted(1_000, before, "");
         assertThat(line()).startsWith("50 %  1,000 deleted");
     }
 
     /** The end was shown as now for as long as the job read the rows after the last one that matches. */
     @Test
     void line_afterTheLastRowThatMatches_forecastsByTheRowsThatWereRead() {
-        view.progressed(new Step.Done(1, 0, 4_000, 0, "", Duration.ZERO, false, List.of(), 0));
-        view.counted(1_000, 0);
+        begin();
+        view.progressed(chunk(0, 4_000, 0, false));
+        view.counted(1_000, 0, "");
         now += 60_000;
-        view.progressed(new Step.Done(2, 1_000, 4_000, 1_000, "", Duration.ZERO, false, List.of(), 0));
+        view.progressed(chunk(1_000, 4_000, 1_000, false));
         assertThat(line()).contains("done by");
     }
 
     /** The error that followed said to look at the table first. */
     @Test
     void end_beforeAnErrorThatSaysWhatToDo_saysNothingOfTheNextRun() {
+        begin();
         progressed(600, false);
-        view.end("");
+        view.endStopped("");
         assertThat(said()).isEqualTo("Stopped at 30 %: 600 rows deleted.");
     }
 
     @Test
     void end_tellsHoldsFromRests() {
+        begin();
         progressed(600, false);
         progressed(1_200, true);
         now += 34_000;
         view.waited(Duration.ofMillis(900), answer("db3", "lag"));
         out.reset();
-        view.end("");
+        view.endFinished();
         assertThat(said()).isEqualTo("Done: 1,200 rows deleted in 34 s. Held for 0.9 s.");
     }
 
     /** It was the total of all runs, with the time of the last one. */
     @Test
     void end_ofAContinuedJob_hasTheRowsOfThisRun() {
-        view.begins(new Step.Ready(
-                "7000", "2026-12-22 02:10:00", 5_000, 4_600, false, false, List.of(), Step.AfterStop.RESUMES));
+        view.begins("orders", "deleted", ready("7000", "2026-12-22 02:10:00", 5_000, 4_600, false));
         assertThat(said())
-                .isEqualTo("continues behind the key 7000, from 2026-12-22 02:10:00: 4,600 rows were deleted before");
+                .isEqualTo(
+                        "Resuming after the key 7000 from the checkpoint of 2026-12-22 02:10:00: 4,600 rows deleted before");
         out.reset();
         progressed(5_000, true);
-        view.end("");
-        assertThat(said()).isEqualTo("Done: 400 rows deleted in 0.0 s. Earlier runs had deleted 4,600.");
+        view.endFinished();
+        assertThat(said()).isEqualTo("Done: 400 rows deleted in 0.0 s. Earlier runs: 4,600 rows deleted.");
     }
 
     @Test
     void end_whenAnEarlierRunHadDoneAll_saysSo() {
-        view.begins(new Step.Ready("", "", 1_200, 1_200, false, true, List.of(), Step.AfterStop.RESUMES));
-        view.end("");
+        view.begins("orders", "deleted", ready("", "", 1_200, 1_200, true));
+        view.endFinished();
         assertThat(said()).contains("An earlier run finished this job: 1,200 rows deleted.");
+    }
+
+    /** The manual's own example said "0 rows changed" after it had deleted 432 orders. */
+    @Test
+    void end_ofSeveralStatements_countsEachTable() {
+        view.begins("orders", "changed", new Step.Ready("", "", 0, 0, false, false, List.of(), Step.AfterStop.RESUMES));
+        view.progressed(chunk(
+                432,
+                432,
+                List.of(new TableCount("items", Action.DELETED, 0), new TableCount("orders", Action.DELETED, 432)),
+                true));
+        view.endFinished();
+        assertThat(said()).isEqualTo("Done: 0 rows deleted from items and 432 rows deleted from orders, in 0.0 s.");
+    }
+
+    @Test
+    void end_ofAScript_addsUpItsJobs() {
+        for (long rows : List.of(2L, 3L)) {
+            begin();
+            progressed(rows, true);
+        }
+        view.begins("users", "changed", new Step.Ready("", "", 0, 0, false, false, List.of(), Step.AfterStop.RESUMES));
+        view.progressed(chunk(1, 1, List.of(new TableCount("users", Action.UPDATED, 1)), true));
+        view.endFinished();
+        assertThat(said()).isEqualTo("Done: 5 rows deleted from orders and 1 row updated in users, in 0.0 s.");
+    }
+
+    /** "1,027 rows match" was followed by "1,068 rows deleted", which looks like the accident that people fear. */
+    @Test
+    void end_afterMoreRowsThanWereCounted_explainsTheDifference() {
+        begin();
+        view.counted(1_027, 0, "");
+        out.reset();
+        progressed(1_068, true);
+        view.endFinished();
+        assertThat(said())
+                .isEqualTo("Done: 1,068 rows deleted in 0.0 s. That is more than were counted: 41 rows began to match"
+                        + " while the job ran.");
+    }
+
+    @Test
+    void counted_afterTheFirstChunk_saysThatTheNumberIsFromTheStart() {
+        begin();
+        progressed(149, false);
+        view.counted(2_000, 0, "");
+        assertThat(said()).isEqualTo("orders: 2,000 rows matched at the start");
+    }
+
+    @Test
+    void counted_afterTheLastChunk_printsNothing() {
+        begin();
+        progressed(5, true);
+        view.counted(5, 0, "");
+        assertThat(said()).isEmpty();
+    }
+
+    /** A purge that a delayed replica held all night ended with status 0, and did not name the replica. */
+    @Test
+    void end_ofAHeldJob_saysWhatHeldIt() {
+        begin();
+        view.refused(answer("db3:3306", "lag"));
+        now += 12_000;
+        view.endStopped("");
+        assertThat(said())
+                .isEqualTo("Stopped at 0 %: 0 rows deleted. Held for 12 s. The job was waiting: db3 is 4.2 s behind.");
+        assertThat(HeldBecause.ignoreAdvice(answer("db3:3306", "lag"))).contains("--ignore db3 ");
+        assertThat(HeldBecause.ignoreAdvice(answer("db1:3306", "busy"))).isEmpty();
+    }
+
+    /** In 80 columns, the line ended with "is 6.0 s behi…". */
+    @Test
+    void statusLine_widerThanTheWindow_isWrapped() {
+        ChangeView drawn = view(liveTerminal());
+        drawn.begins("orders", "deleted", ready("", "", 0, 0, false));
+        drawn.refused(answer("replica-2.eu-central.db.example.com:3306", "lag"));
+        now += 5_000;
+        drawn.tick();
+        assertThat(said())
+                .contains("held for 5 s:\n", "replica-2.eu-central.db.example.com is 4.2 s behind\n")
+                .doesNotContain("…");
     }
 }

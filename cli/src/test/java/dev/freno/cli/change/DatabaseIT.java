@@ -101,7 +101,7 @@ class DatabaseIT {
             assertThat(pooler.isAlive()).isTrue();
             try (Connection session = database.connect()) {
                 session.setAutoCommit(false);
-                new JobSessions(database, ServerRolesIT.PACE).begin(session, Sessions.Purpose.CHANGE);
+                new JobSessions(database, ServerRolesIT.PACE, warning -> {}).begin(session, Sessions.Purpose.CHANGE);
                 assertThat(Sql.text(session, LIMITS)).isEqualTo("500ms 1500ms 10s");
                 session.commit();
                 try (Connection other = database.connect()) {

@@ -103,7 +103,7 @@ class ServerRolesIT {
     void begin_changesTheSessionOnlyForOtherLimits() throws SQLException {
         Database job = database("job:secret", lab.primary());
         try (Connection session = job.connect();
-                JobSessions sessions = new JobSessions(job, PACE)) {
+                JobSessions sessions = new JobSessions(job, PACE, warning -> {})) {
             session.setAutoCommit(false);
             sessions.begin(session, Sessions.Purpose.CHANGE);
             assertThat(Sql.text(session, "SELECT @@max_statement_time")).isEqualTo("2.000000");

@@ -1,0 +1,211 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.change.sql.Sessions.Purpose;
+import dev.freno.client.change.sql.Sql;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+
+/**
+ * A connection of a job whose running statement can be cancelled from another connection, with {@code pg_cancel_backend}
+ * or {@code KILL QUERY}. The cancel request of PostgreSQL's protocol is not used, because it can crash PgBouncer.
+ *
+ * <p>The job uses the connection through a proxy, so that a cancellation never overlaps with the end of a transaction:
+ *
+ * <ul>
+ *   <li>A commit is never cancelled, because its outcome would be unknown.
+ *   <li>A transaction is never committed after a cancellation. A killed {@code SLEEP()} of MySQL, for example, returns
+ *       a value instead of an error.
+ *   <li>Behind a pooler, the backend is never cancelled after the transaction, when it serves another application.
+ * </ul>
+ *
+ * <p>Thread-safe.
+ */
+final class CancellableSession implements InvocationHandler {
+    /** The columns by which {@link #postgresBackend} finds a session again. */
+    static final String POSTGRES_IDENTITY = "pg_backend_pid() AS pid, extract(epoch FROM now()) AS began";
+
+    /** After a failover, the same host name leads to a server on which the connection id belongs to another session. */
+    private static final String MYSQL_SERVER = "CONCAT_WS(':', @@hostname, @@port, @@server_id)";
+
+    private static final String TRANSACTION_ROLLBACK = "40000";
+
+    /** Ends the statement of one session, using another connection to the same server. */
+    private interface Backend {
+        void cancel(Connection other) throws SQLException;
+    }
+
+    private final Connection connection;
+
+    /** The backend between transactions; null behind a PostgreSQL pooler, which assigns one to each transaction. */
+    private final @Nullable Backend sessionBackend;
+
+    private @Nullable Backend backend;
+    private @Nullable Purpose purpose;
+    private boolean isEndingTransaction;
+    private boolean isCancelled;
+    private volatile boolean isClosed;
+
+    private CancellableSession(Connection connection, @Nullable Backend sessionBackend) {
+        this.connection = connection;
+        this.sessionBackend = sessionBackend;
+        this.backend = sessionBackend;
+    }
+
+    /** Takes over a new connection in autocommit mode. */
+    static CancellableSession of(Connection connection, boolean isPostgres) throws SQLException {
+        try {
+            return new CancellableSession(
+                    connection, isPostgres ? directPostgresBackend(connection) : mySqlBackend(connection));
+        } catch (SQLException failure) {
+            connection.close();
+            throw failure;
+        }
+    }
+
+    /** The session behind a connection that {@link #proxy} has returned; null for any other connection. */
+    static @Nullable CancellableSession behind(Connection connection) {
+        return Proxy.isProxyClass(connection.getClass())
+                        && Proxy.getInvocationHandler(connection) instanceof CancellableSession session
+                ? session
+                : null;
+    }
+
+    private static Backend mySqlBackend(Connection connection) throws SQLException {
+        Map<String, String> row = Sql.rows(connection, "SELECT CONNECTION_ID() AS id, " + MYSQL_SERVER + " AS server")
+                .getFirst();
+        long id = Long.parseLong(Objects.requireNonNull(row.get("id")));
+        return other -> {
+            if (Sql.text(other, "SELECT " + MYSQL_SERVER).equals(row.get("server"))) {
+                Sql.execute(other, "KILL QUERY " + id);
+            }
+        };
+    }
+
+    /** A pooler gives the driver an invented process id at login. */
+    private static @Nullable Backend directPostgresBackend(Connection connection) throws SQLException {
+        Map<String, String> identity =
+                Sql.rows(connection, "SELECT " + POSTGRES_IDENTITY).getFirst();
+        String pidAtLogin =
+                Integer.toString(connection.unwrap(PGConnection.class).getBackendPID());
+        return pidAtLogin.equals(identity.get("pid")) ? postgresBackend(identity, "backend_start") : null;
+    }
+
+    /** The start time excludes a later session or transaction with the same process id. */
+    private static Backend postgresBackend(Map<String, String> identity, String startColumn) {
+        return other -> Sql.text(
+                other,
+                "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE pid = ? AND usename = session_user"
+                        + " AND extract(epoch FROM " + startColumn + ") < ? + 0.001",
+                Integer.valueOf(Objects.requireNonNull(identity.get("pid"))),
+                new BigDecimal(Objects.requireNonNull(identity.get("began"))));
+    }
+
+    /** The connection for the job. */
+    Connection proxy() {
+        return (Connection)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Connection.class}, this);
+    }
+
+    /**
+     * Records that a transaction has begun.
+     *
+     * @param postgresIdentity a row with {@link #POSTGRES_IDENTITY} from this transaction; empty on MySQL
+     */
+    synchronized void began(Purpose transactionPurpose, Map<String, String> postgresIdentity) {
+        purpose = transactionPurpose;
+        if (sessionBackend == null) {
+            backend = postgresBackend(postgresIdentity, "xact_start");
+        }
+    }
+
+    /** The purpose of the open transaction; null between transactions. */
+    synchronized @Nullable Purpose purpose() {
+        return purpose;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Ends the running statement, if there is one, and keeps this connection from committing again. */
+    synchronized void cancel(Connection other) throws SQLException {
+        if (!isEndingTransaction && !isClosed && backend != null) {
+            isCancelled = true;
+            backend.cancel(other);
+        }
+    }
+
+    /**
+     * Closes the socket under a statement that could not be cancelled.
+     *
+     * @return false if a commit is under way, which is left alone
+     */
+    synchronized boolean abandon() {
+        if (isEndingTransaction || isClosed) {
+            return false;
+        }
+        isCancelled = true;
+        isClosed = true;
+        // MariaDB's driver first tries to connect to the server, which may not answer.
+        Thread.ofVirtual().start(() -> {
+            try {
+                connection.abort(Runnable::run);
+            } catch (SQLException alreadyClosed) {
+                // The statement has ended by itself.
+            }
+        });
+        return true;
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
+            throws Throwable {
+        return switch (method.getName()) {
+            case "equals" -> arguments != null && arguments[0] instanceof Connection other && equals(behind(other));
+            case "commit", "close" -> endTransaction(method, arguments);
+            case "rollback" -> arguments == null ? endTransaction(method, arguments) : forward(method, arguments);
+            case "setAutoCommit" ->
+                arguments != null && Objects.equals(arguments[0], true)
+                        ? endTransaction(method, arguments)
+                        : forward(method, arguments);
+            default -> forward(method, arguments);
+        };
+    }
+
+    private @Nullable Object endTransaction(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+        synchronized (this) {
+            if (isCancelled && method.getName().equals("commit")) {
+                throw new SQLTransactionRollbackException("the job was stopped", TRANSACTION_ROLLBACK);
+            }
+            isEndingTransaction = true;
+            isClosed |= method.getName().equals("close");
+        }
+        try {
+            return forward(method, arguments);
+        } finally {
+            synchronized (this) {
+                isEndingTransaction = false;
+                purpose = null;
+                backend = sessionBackend;
+            }
+        }
+    }
+
+    private @Nullable Object forward(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
+        try {
+            return method.invoke(connection, arguments);
+        } catch (InvocationTargetException failure) {
+            throw Objects.requireNonNull(failure.getCause());
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.change.sql.TableCount;
+import dev.freno.server.net.JsonWriter;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcome of a run, for {@code --json}.
+ *
+ * @param stoppedBy null if the run is finished
+ * @param error the message that the command prints; null unless it exits with 1
+ * @param thisRun in a dry run, the rows that were changed and rolled back
+ * @param allRuns includes the runs that this one has resumed
+ * @param held how long checks were refused
+ * @param slowed how long the job paused to keep the lag below its limit
+ */
+record ChangeResult(
+        StopSwitch.@Nullable Cause stoppedBy,
+        @Nullable String error,
+        boolean isDryRun,
+        RowTotals thisRun,
+        RowTotals allRuns,
+        long keptRows,
+        Duration elapsed,
+        Duration held,
+        Duration slowed) {
+
+    /** One line, with its line break. */
+    String json() {
+        JsonWriter json = JsonWriter.plainObject()
+                .put("Finished", stoppedBy == null)
+                .put(
+                        "StoppedBy",
+                        stoppedBy == null
+                                ? null
+                                : stoppedBy.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                .put("Error", error)
+                .put("DryRun", isDryRun)
+                .openArray("Tables");
+        for (TableCount count : allRuns.tables()) {
+            json.openObject()
+                    .put("Table", count.table())
+                    .put("Action", RowTotals.verb(count.action()))
+                    .put("Rows", thisRun.rowsLike(count))
+                    .put("RowsOfAllRuns", count.rows())
+                    .closeObject();
+        }
+        return json.closeArray()
+                .put("KeptRows", keptRows)
+                .put("Seconds", seconds(elapsed))
+                .put("HeldSeconds", seconds(held))
+                .put("SlowedSeconds", seconds(slowed))
+                .line()
+                .toString();
+    }
+
+    private static double seconds(Duration time) {
+        return time.toMillis() / 1e3;
+    }
+}

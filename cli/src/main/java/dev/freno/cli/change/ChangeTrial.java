@@ -1,0 +1,85 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.change.ChangeJob;
+import dev.freno.client.change.MatchCount;
+import dev.freno.client.change.RetryPolicy;
+import dev.freno.client.change.sql.SqlFailure;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/** The dry run of one job: changes some rows, rolls them back, and prints what a real run would do. For one thread. */
+final class ChangeTrial {
+    private final Change change;
+    private final ChangeJob job;
+    private final RunContext run;
+    private final ChangeView view;
+
+    ChangeTrial(Change change, ChangeJob job, RunContext run) {
+        this.change = change;
+        this.job = job;
+        this.run = run;
+        this.view = run.view();
+    }
+
+    /**
+     * Returns the rows that were changed and rolled back.
+     *
+     * @throws InterruptedException if the run was stopped
+     */
+    RowTotals run() throws SQLException, InterruptedException {
+        ChangeJob.Trial trial = tryUntilItWorks();
+        RowTotals tried = new RowTotals(trial.tables());
+        view.say("Tried " + RowTotals.rows(trial.rows()) + " in " + trial.time().toMillis() + " ms and rolled back: "
+                + tried.describe("would be ", change.verb()) + ".");
+        trial.examples().forEach(row -> view.say("  " + row));
+        trial.warnings().forEach(warning -> view.say("Warning: " + warning));
+        run.noteTableGrowth(trial.tables());
+        count(trial);
+        return tried;
+    }
+
+    /** Like a real run, it gives slow statements more time, and waits for rows that others have locked. */
+    private ChangeJob.Trial tryUntilItWorks() throws SQLException, InterruptedException {
+        RetryPolicy retries = new RetryPolicy();
+        while (true) {
+            try {
+                return job.tryOut();
+            } catch (SQLException failed) {
+                SqlFailure failure = SqlFailure.of(failed);
+                run.pauseBeforeRetry(
+                        retries,
+                        failure,
+                        failure.kind() == SqlFailure.Kind.BUSY
+                                ? "waiting: another session has locked rows of this chunk"
+                                : "trying again: " + failure.message());
+            }
+        }
+    }
+
+    private void count(ChangeJob.Trial trial) throws InterruptedException {
+        run.stop().throwIfRequested();
+        try {
+            MatchCount count = job.startCount();
+            if (count != null) {
+                long rows = count.rows();
+                run.stop().throwIfRequested(); // a cancelled count can return a wrong number on MySQL
+                view.say((change.table().isEmpty() ? "" : change.table() + ": ")
+                        + RowTotals.rowsMatch(rows)
+                        + estimate(trial, rows));
+            }
+        } catch (SQLException failed) {
+            run.stop().throwIfRequested();
+            view.say("The rows that match cannot be counted, so the time is unknown: "
+                    + SqlFailure.of(failed).message());
+        }
+    }
+
+    /** A lower bound, because the trial did not commit. */
+    private static String estimate(ChangeJob.Trial trial, long rows) {
+        if (trial.changed() == 0) {
+            return ".";
+        }
+        Duration total = trial.time().multipliedBy(rows).dividedBy(trial.changed());
+        return ": about " + ChangeView.time(total) + ", if nothing holds the job.";
+    }
+}

@@ -1,0 +1,47 @@
+package dev.freno.cli.change;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+
+/** The error message of a job that has kept rows, with the command that changes them all the same. */
+final class KeptRows {
+    /** A longer statement is hard to copy, and Linux limits one argument to 128 KiB. */
+    private static final int LONGEST_PRINTED = 1_000;
+
+    private KeptRows() {}
+
+    /**
+     * Returns the message, and writes a long statement to a temporary file.
+     *
+     * @param statement empty if the engine has none
+     * @param command makes a complete command line from the arguments that name the work
+     */
+    static String message(long rows, String table, String statement, Function<List<String>, String> command) {
+        String them = rows == 1 ? "it" : "them";
+        String problem = "freno kept " + RowTotals.rows(rows) + (table.isEmpty() ? "" : " of " + table)
+                + " that matched at the start: ";
+        if (statement.isEmpty()) {
+            return problem + "a trigger or a policy protects " + them + ", or other sessions have changed what the"
+                    + " condition reads. Look at the table before you run the job again";
+        }
+        problem += "other sessions have changed what the condition reads, so freno cannot tell whether the condition"
+                + " still holds for " + them + ". ";
+        try {
+            List<String> work = statement.length() <= LONGEST_PRINTED
+                    ? List.of(statement)
+                    : List.of("--file", save(statement).toString());
+            return problem + "After you have checked that, this command changes " + them + " all the same:\n  "
+                    + command.apply(work);
+        } catch (IOException unwritable) {
+            return problem + "freno could not write a file (" + unwritable.getMessage() + "). After you have checked"
+                    + " the rows, this SQL changes " + them + " all the same:\n" + statement;
+        }
+    }
+
+    private static Path save(String statement) throws IOException {
+        return Files.writeString(Files.createTempFile("freno-kept-", ".sql"), statement + "\n");
+    }
+}

@@ -1,0 +1,106 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.change.sql.TableCount;
+import dev.freno.client.change.sql.TableCount.Action;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * How many rows were deleted, updated or inserted in each table, and the words for that.
+ *
+ * <p>Immutable.
+ *
+ * @param tables one entry for each table and action, in the order of the statements
+ */
+record RowTotals(List<TableCount> tables) {
+    static final RowTotals NONE = new RowTotals(List.of());
+
+    RowTotals plus(RowTotals other) {
+        return new RowTotals(TableCount.sum(tables, other.tables));
+    }
+
+    RowTotals minus(RowTotals other) {
+        return plus(new RowTotals(other.tables.stream()
+                .map(count -> count.withRows(-count.rows()))
+                .toList()));
+    }
+
+    /** The rows of the same table and action as this entry of other totals. */
+    long rowsLike(TableCount entry) {
+        return tables.stream()
+                .filter(count -> count.table().equals(entry.table()) && count.action() == entry.action())
+                .mapToLong(TableCount::rows)
+                .sum();
+    }
+
+    long sum() {
+        return tables.stream().mapToLong(TableCount::rows).sum();
+    }
+
+    /** Whether the rows were copied to one table and deleted from another. */
+    boolean isMove() {
+        return tables.size() == 2
+                && tables.getFirst().action() == Action.INSERTED
+                && tables.getLast().action() == Action.DELETED
+                && tables.getFirst().rows() == tables.getLast().rows();
+    }
+
+    /** One verb for all tables: "deleted", "moved", or "changed" if they differ. */
+    String verb(String withoutTables) {
+        if (tables.isEmpty()) {
+            return withoutTables;
+        }
+        Action first = tables.getFirst().action();
+        return isMove()
+                ? "moved"
+                : tables.stream().allMatch(count -> count.action() == first) ? verb(first) : "changed";
+    }
+
+    static String verb(Action action) {
+        return action.name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * For example "594 rows deleted from items and 432 rows deleted from orders". A single table is not named.
+     *
+     * @param auxiliary comes before each verb, such as "would be "
+     * @param withoutTables the verb if no table is known yet
+     */
+    String describe(String auxiliary, String withoutTables) {
+        if (tables.size() <= 1) {
+            return rows(sum()) + " " + auxiliary + verb(withoutTables);
+        }
+        if (isMove()) {
+            return rows(tables.getLast().rows()) + " " + auxiliary + "moved from "
+                    + tables.getLast().table() + " to " + tables.getFirst().table();
+        }
+        List<String> parts = tables.stream()
+                .map(count -> rows(count.rows()) + " " + auxiliary + verb(count.action()) + " "
+                        + preposition(count.action()) + " " + count.table())
+                .toList();
+        return String.join(", ", parts.subList(0, parts.size() - 1)) + " and " + parts.getLast();
+    }
+
+    private static String preposition(Action action) {
+        return switch (action) {
+            case DELETED -> "from";
+            case UPDATED -> "in";
+            case INSERTED -> "into";
+        };
+    }
+
+    /** "1 row" or "1,200 rows". */
+    static String rows(long count) {
+        return number(count) + (count == 1 ? " row" : " rows");
+    }
+
+    /** "1 row matches" or "1,200 rows match". */
+    static String rowsMatch(long count) {
+        return rows(count) + (count == 1 ? " matches" : " match");
+    }
+
+    /** With thousands separators. {@code String.format} would load the JDK's locale data, which delays a short job. */
+    static String number(long count) {
+        return Long.toString(count).replaceAll("(?<=\\d)(?=(\\d{3})+$)", ",");
+    }
+}

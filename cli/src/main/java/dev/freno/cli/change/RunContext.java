@@ -1,0 +1,43 @@
+package dev.freno.cli.change;
+
+import dev.freno.client.Throttler;
+import dev.freno.client.change.RetryPolicy;
+import dev.freno.client.change.sql.SqlFailure;
+import dev.freno.client.change.sql.TableCount;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * What the jobs of one run share.
+ *
+ * @param countsRows false with {@code --quiet}, where a count would only burden the server
+ */
+record RunContext(
+        JobSessions sessions,
+        Throttler throttler,
+        ChangeView view,
+        StopSwitch stop,
+        boolean isPostgres,
+        boolean countsRows) {
+
+    /**
+     * Waits before a failed statement is tried again.
+     *
+     * @throws SQLException if another try would not help
+     * @throws InterruptedException if the run was stopped, which may also be why the statement failed
+     */
+    void pauseBeforeRetry(RetryPolicy retries, SqlFailure failure, String warning)
+            throws SQLException, InterruptedException {
+        if (failure.kind() == SqlFailure.Kind.FINAL) {
+            throw failure.cause(); // even after a stop: it can say that the outcome of a commit is unknown
+        }
+        sessions.failed(failure);
+        stop.interruptibly(() -> retries.failed(failure, () -> view.say(warning)));
+    }
+
+    void noteTableGrowth(List<TableCount> tables) {
+        if (isPostgres) {
+            view.noteTableGrowth(tables);
+        }
+    }
+}

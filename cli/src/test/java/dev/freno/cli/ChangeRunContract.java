@@ -1,0 +1,171 @@
+package dev.freno.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.Eventually;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How {@code freno change} stops, and what it reports, on each kind of database. */
+@ExtendWith(LogsOnFailure.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class ChangeRunContract {
+    private final TwinDatabases.Kind kind;
+    private TwinDatabases databases;
+    private FakeFreno service;
+
+    ChangeRunContract(TwinDatabases.Kind kind) {
+        this.kind = kind;
+    }
+
+    @BeforeAll
+    void startServer() throws SQLException {
+        databases = TwinDatabases.start(kind);
+        service = FakeFreno.ours().checks("change", databases.storeType() + "/main1", 200, 0, 1, "");
+    }
+
+    @AfterAll
+    void stopServer() throws SQLException {
+        service.close();
+        databases.close();
+    }
+
+    @BeforeEach
+    void fill() throws SQLException {
+        execute("rollback"); // of a test that has failed
+        databases.fill(List.of(
+                "create table orders (id int primary key, total int)",
+                "create table items (id int primary key, order_id int)",
+                "insert into orders values (1, 10), (2, 20), (3, 30), (4, 40)",
+                "insert into items values (1, 1), (2, 4)"));
+    }
+
+    final FrenoProcess change(Path directory, String... work) {
+        return FrenoProcess.start(
+                directory,
+                Stream.concat(
+                                Stream.of("change", "--database", databases.url()),
+                                Stream.concat(Stream.of("--freno", service.url(), "--store", "main1"), Stream.of(work)))
+                        .toArray(String[]::new));
+    }
+
+    final void execute(String sql) throws SQLException {
+        TwinDatabases.execute(databases.job(), List.of(sql));
+    }
+
+    final long queryLong(String sql) {
+        try (Statement statement = databases.job().createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            row.next();
+            return row.getLong(1);
+        } catch (SQLException failure) {
+            throw new AssertionError(failure);
+        }
+    }
+
+    /** A condition that takes ten minutes for each row. */
+    final String slow() {
+        return kind == TwinDatabases.Kind.POSTGRESQL ? "pg_sleep(600) is not null" : "sleep(600) = 0";
+    }
+
+    /** Reads the job's own table, so that the job begins with a search for its keys. */
+    final String slowSearch() {
+        return "total < (select * from (select avg(total) from orders) mean) and " + slow();
+    }
+
+    final void awaitSleeping(boolean isExpected) {
+        String sleeping = kind == TwinDatabases.Kind.POSTGRESQL
+                ? "select count(*) from pg_stat_activity where wait_event = 'PgSleep'"
+                : "select count(*) from information_schema.processlist where state = 'User sleep'";
+        Eventually.eventually(
+                isExpected ? "a statement sleeps" : "no statement sleeps",
+                NodeFixture.SOON,
+                () -> (queryLong(sleeping) > 0) == isExpected);
+    }
+
+    /** The job ignored SIGTERM during its search, which then went on for up to an hour. */
+    @Test
+    void sigterm_duringASlowSearch_endsItOnTheServer(@TempDir Path directory) {
+        try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", slowSearch())) {
+            awaitSleeping(true);
+            job.terminate();
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
+            assertThat(job.out())
+                    .contains("Stopped at 0 %: 0 rows deleted. The same command continues from here.")
+                    .doesNotContain("retrying", "could not cancel");
+        }
+        awaitSleeping(false);
+        assertThat(queryLong("select count(*) from orders")).isEqualTo(4);
+    }
+
+    @Test
+    void sigterm_duringASlowCount_endsItOnTheServer(@TempDir Path directory) {
+        try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", slow())) {
+            awaitSleeping(true);
+            job.terminate();
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(130);
+            assertThat(job.out()).doesNotContain("match", "could not cancel");
+        }
+        awaitSleeping(false);
+    }
+
+    @Test
+    void runTime_duringASlowDryRun_endsItOnTheServer(@TempDir Path directory) {
+        try (FrenoProcess job = change(
+                directory, "--dry-run", "--json", "--run-time=1s", "--delete-from=orders", "--where", slowSearch())) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.err())
+                    .contains("Stopped before the end of the dry run")
+                    .doesNotContain("could not cancel");
+            assertThat(job.out())
+                    .startsWith("{\"Finished\":false,\"StoppedBy\":\"deadline\",\"Error\":null,\"DryRun\":true,");
+        }
+        awaitSleeping(false);
+    }
+
+    /** Only the first statement was counted: "0 rows changed", although orders were deleted. */
+    @Test
+    void severalStatements_areReportedForEachTable(@TempDir Path directory) {
+        String items = "DELETE FROM items WHERE order_id IN (SELECT id FROM orders WHERE total < 35 AND {chunk})";
+        String orders = "DELETE FROM orders WHERE total < 35 AND {chunk}";
+        try (FrenoProcess job = change(directory, "--dry-run", items, orders)) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("1 row would be deleted from items and 3 rows would be deleted from orders");
+        }
+        try (FrenoProcess job = change(directory, "--quiet", "--json", items, orders)) {
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.err()).isEmpty();
+            assertThat(job.out()).hasLineCount(1).startsWith("""
+                    {"Finished":true,"StoppedBy":null,"Error":null,"DryRun":false,"Tables":[\
+                    {"Table":"items","Action":"deleted","Rows":1,"RowsOfAllRuns":1},\
+                    {"Table":"orders","Action":"deleted","Rows":3,"RowsOfAllRuns":3}],"KeptRows":0,"Seconds":""");
+        }
+        assertThat(queryLong("select count(*) from orders")).isEqualTo(1);
+    }
+
+    /** The job ended with status 1, because it had changed more rows than it had counted. */
+    @Test
+    void rowsThatBeginToMatch_areNoError_andAreExplained(@TempDir Path directory) throws SQLException {
+        execute("begin");
+        execute("update orders set total = 0 where id < 4"); // the job waits for these locks
+        try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", "total < 15")) {
+            Eventually.eventually("the count", NodeFixture.SOON, () -> job.out().contains("orders: 1 row matches"));
+            execute("commit");
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out())
+                    .containsPattern("\\n\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d  Done: 3 rows deleted")
+                    .contains("That is more than were counted: 2 rows began to match while the job ran.");
+        }
+    }
+}

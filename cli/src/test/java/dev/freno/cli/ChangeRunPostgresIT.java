@@ -1,0 +1,39 @@
+package dev.freno.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.Eventually;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ChangeRunPostgresIT extends ChangeRunContract {
+    ChangeRunPostgresIT() {
+        super(TwinDatabases.Kind.POSTGRESQL);
+    }
+
+    @Test
+    void kill_duringASlowSearch_endsItOnTheServer(@TempDir Path directory) {
+        try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", slowSearch())) {
+            awaitSleeping(true);
+            job.kill();
+        }
+        awaitSleeping(false);
+    }
+
+    /** It ended with status 1, and a retry changed all rows a second time. */
+    @Test
+    void backfill_ofATableThatGetsInserts_succeeds_andMentionsTheSpace(@TempDir Path directory) throws SQLException {
+        execute("begin");
+        execute("select * from orders for update"); // the job waits for these locks
+        try (FrenoProcess job = change(directory, "--update=orders", "--set=total = total * 100", "--where=true")) {
+            Eventually.eventually("the count", NodeFixture.SOON, () -> job.out().contains("orders: 4 rows match"));
+            execute("insert into orders values (5, 0)");
+            execute("commit");
+            assertThat(job.awaitExit()).as(job.logs()).isZero();
+            assertThat(job.out()).contains("orders and its indexes can double in size", " rows updated in ");
+        }
+        assertThat(queryLong("select sum(total) from orders")).isEqualTo(10_000);
+    }
+}

@@ -1,0 +1,38 @@
+package dev.freno.cli.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+class StopSwitchTest {
+    private final StopSwitch stop = new StopSwitch();
+
+    /** An interrupt would close a Unix socket in the middle of a commit. */
+    @Test
+    void request_outsideOfAWait_interruptsNoThread_andEndsTheNextWait() {
+        stop.request(StopSwitch.Cause.DEADLINE);
+        stop.request(StopSwitch.Cause.SIGNAL);
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
+        assertThatExceptionOfType(InterruptedException.class)
+                .isThrownBy(() -> stop.interruptibly(new CountDownLatch(1)::await));
+        assertThat(stop.cause()).isEqualTo(StopSwitch.Cause.DEADLINE);
+    }
+
+    @Test
+    void request_duringAWait_endsIt() {
+        assertThatExceptionOfType(InterruptedException.class)
+                .isThrownBy(() -> stop.interruptibly(() -> {
+                    Thread.ofVirtual().start(() -> stop.request(StopSwitch.Cause.SIGNAL));
+                    new CountDownLatch(1).await();
+                }));
+    }
+
+    @Test
+    void request_justAsAWaitEnds_leavesNoInterruptBehind() {
+        assertThatExceptionOfType(InterruptedException.class)
+                .isThrownBy(() -> stop.interruptibly(() -> stop.request(StopSwitch.Cause.SIGNAL)));
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
+    }
+}

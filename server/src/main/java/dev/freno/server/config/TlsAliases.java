@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Translates the TLS keys of psql and mysql into the {@code TLS} object of a store, before the configuration is read.
  * For example, {@code "SSLMode": "VERIFY_IDENTITY"} becomes {@code "TLS": {"Mode": "verify-full"}}.
  *
- * <p>A key that cannot be translated, or that the {@code TLS} object next to it overrides, stays where it is, and is
+ * <p>A key that cannot be translated, or that the {@code TLS} object next to it overrides, is left unchanged, and is
  * later reported as ignored. It is no error, because earlier versions started with such a file.
  */
 final class TlsAliases {

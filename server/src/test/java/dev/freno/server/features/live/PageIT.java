@@ -183,7 +183,6 @@ class PageIT {
             browser.await("h1", "1 of 2 stores refuses writes");
             browser.await("li.trouble", lab.replica(0).address() + " is");
             browser.await("li.trouble", "1 app waits: archiver");
-            browser.await("li.trouble .advice", "freno skip-host");
             // An app whose check waits was shown when the check was answered, which may take a minute.
             CompletableFuture<?> waits = waiter.sendAsync(
                     HttpRequest.newBuilder(URI.create(
@@ -406,6 +405,20 @@ class PageIT {
                             waits -> assertThat(waits)
                                     .startsWith("n1 does not run what a.json and b.json say since ")
                                     .endsWith(": ListenPort will be in force after a restart."));
+        }
+    }
+
+    /** The first screen offered only to let an app go on, while freno status had the remedy. */
+    @Test
+    void overview_whenAReplicaHasStopped_showsTheAdvice() {
+        String store = cluster(
+                "main1",
+                "\"MetricQuery\": \"lag\", \"ThrottleThreshold\": 1",
+                lab.replica(0).address());
+        try (LocalNode node = LocalNode.prepareWith(lab, "", store).start()) {
+            lab.stallReplica(0);
+            open(node, "");
+            browser.await("li.trouble .advice", "freno skip-host");
         }
     }
 

@@ -13,6 +13,7 @@ import picocli.CommandLine.Spec;
         description = "Measure nodes of its own on this machine, with real databases.",
         subcommands = {
             ChangeBench.class,
+            ChangeOracleBench.class,
             CheckBench.class,
             DeleteBench.class,
             FailoverBench.class,

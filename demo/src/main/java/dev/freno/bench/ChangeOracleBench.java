@@ -1,0 +1,76 @@
+package dev.freno.bench;
+
+import dev.freno.bench.change.ChangeOracle;
+import dev.freno.bench.change.ServerKind;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Runs the {@link ChangeOracle} on each server, and prints the first jobs that break a property. */
+@Command(
+        name = "change-oracle",
+        description = "Disturb generated jobs of freno change between their chunks, and look for lost or doubled rows.")
+final class ChangeOracleBench extends Bench {
+    private static final int PRINTED_VIOLATIONS = 5;
+
+    /** The share of executed jobs varies too much to judge it in a shorter run. */
+    private static final int JOBS_TO_JUDGE_SHARE = 50;
+
+    @Option(names = "--jobs", description = "How many jobs run on each server (default: ${DEFAULT-VALUE}).")
+    int jobs = 2_000;
+
+    @Option(
+            names = "--seed",
+            description = "The seed of the first job; the others count up. With --jobs 1, each step is printed"
+                    + " (default: ${DEFAULT-VALUE}).")
+    long seed = 1;
+
+    @Option(
+            names = "--server",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "mariadb,postgresql",
+            description = "On which servers: mariadb, postgresql, mysql (default: ${DEFAULT-VALUE}).")
+    List<String> servers = List.of();
+
+    @Option(
+            names = "--mysql",
+            paramLabel = "DIRECTORY",
+            description = "Where MySQL is, such as an unpacked archive (default: ${DEFAULT-VALUE}).")
+    Path mySql = Path.of("/");
+
+    @Override
+    void check() {
+        atLeast(1, "--jobs", jobs);
+        demandKnownServers(servers);
+    }
+
+    @Override
+    void measure() throws SQLException {
+        List<String> faults = new ArrayList<>();
+        for (String server : servers) {
+            try (ChangeOracle oracle = new ChangeOracle(ServerKind.valueOf(server.toUpperCase(Locale.ROOT)), mySql)) {
+                for (int job = 0; job < jobs; job++) {
+                    ChangeOracle.Result result = oracle.run(seed + job);
+                    if (jobs == 1 || (result.isViolation() && oracle.violations() <= PRINTED_VIOLATIONS)) {
+                        out.println(result.story());
+                    }
+                }
+                out.println(oracle.summary());
+                if (oracle.violations() > 0) {
+                    faults.add(server + ": " + oracle.violations() + " of " + jobs
+                            + " jobs broke a property; --jobs 1 --seed N repeats one");
+                } else if (jobs >= JOBS_TO_JUDGE_SHARE && !oracle.hasExecutedEnough()) {
+                    faults.add(server + ": too few jobs were accepted and executed");
+                }
+            }
+        }
+        if (!faults.isEmpty()) {
+            throw new BrokenPromiseException(String.join("\n", faults));
+        }
+    }
+}

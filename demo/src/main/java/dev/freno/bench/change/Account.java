@@ -1,0 +1,19 @@
+package dev.freno.bench.change;
+
+import java.util.Locale;
+
+/** The database accounts that run jobs. None is a superuser. */
+enum Account {
+    /** Has all rights in the database, and owns its tables on PostgreSQL. */
+    OWNER,
+    /** May read and write the single tables, and create {@code freno_jobs}. */
+    COLLEAGUE,
+    /** May read and write the single tables, but cannot create {@code freno_jobs}. */
+    GUEST,
+    /** Like {@link #COLLEAGUE}, for the second tenant of a table with row level security. */
+    NEIGHBOUR;
+
+    String userName() {
+        return "job_" + name().toLowerCase(Locale.ROOT);
+    }
+}

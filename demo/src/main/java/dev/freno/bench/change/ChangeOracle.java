@@ -1,0 +1,125 @@
+package dev.freno.bench.change;
+
+import dev.freno.bench.change.Scenario.Outcome;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Runs generated jobs on a database server of its own, and counts their outcomes. For one thread. */
+public final class ChangeOracle implements AutoCloseable {
+    /** If fewer of the jobs change rows and reach their end, a run without violations proves too little. */
+    private static final double LEAST_EXECUTED_SHARE = 0.7;
+
+    private static final int LONGEST_STORY = 60;
+    private static final int LONGEST_LINE = 400;
+    private static final int LONGEST_REFUSAL = 90;
+
+    private final ServerKind kind;
+    private final OracleServer server;
+    private final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
+    private final Map<Event, Integer> events = new EnumMap<>(Event.class);
+    private final Map<String, Integer> refusals = new TreeMap<>();
+    private final Map<String, List<Long>> violatingSeeds = new TreeMap<>();
+    private int jobs;
+    private int executed;
+
+    /**
+     * The result of one job.
+     *
+     * @param story the job, its steps, and the events between them
+     */
+    public record Result(boolean isViolation, String story) {}
+
+    /**
+     * Starts the server, which takes some seconds.
+     *
+     * @param mySqlRoot the directory in which MySQL is installed; only read for {@link ServerKind#MYSQL}
+     */
+    public ChangeOracle(ServerKind kind, Path mySqlRoot) throws SQLException {
+        this.kind = kind;
+        this.server = OracleServer.start(kind, mySqlRoot);
+    }
+
+    /** Runs the job of this seed. */
+    public Result run(long seed) throws SQLException {
+        JobCase job = JobCases.generate(kind, seed);
+        jobs++;
+        try (Scenario scenario = new Scenario(server, job, seed)) {
+            try {
+                Outcome outcome = scenario.play();
+                count(scenario, outcome);
+                return new Result(false, story(seed, job, scenario, outcome.name()));
+            } catch (Property.Violation violation) {
+                violatingSeeds
+                        .computeIfAbsent(violation.kind, _ -> new ArrayList<>())
+                        .add(seed);
+                return new Result(true, story(seed, job, scenario, String.valueOf(violation.getMessage())));
+            } catch (SQLException failure) {
+                throw new SQLException(story(seed, job, scenario, "the oracle has failed"), failure);
+            }
+        }
+    }
+
+    private void count(Scenario scenario, Outcome outcome) {
+        outcomes.merge(outcome, 1, Integer::sum);
+        if (outcome == Outcome.REFUSED || outcome == Outcome.GAVE_UP) {
+            String message = scenario.refusal().replaceAll("\\d+", "N").replaceAll("\\s+", " ");
+            refusals.merge(shorten(message, LONGEST_REFUSAL), 1, Integer::sum);
+        } else if (scenario.changedOrders() > 0) {
+            executed++;
+            scenario.playedEvents().forEach(event -> events.merge(event, 1, Integer::sum));
+        }
+    }
+
+    private String story(long seed, JobCase job, Scenario scenario, String end) {
+        StringBuilder text = new StringBuilder("%s, seed %d: %s\n  %s\n".formatted(kind, seed, end, job));
+        scenario.story().stream()
+                .limit(LONGEST_STORY)
+                .forEach(line ->
+                        text.append("  ").append(shorten(line, LONGEST_LINE)).append('\n'));
+        return text.toString();
+    }
+
+    private static String shorten(String text, int length) {
+        return text.length() <= length ? text : text.substring(0, length) + "…";
+    }
+
+    /** How many jobs have broken a property. */
+    public int violations() {
+        return violatingSeeds.values().stream().mapToInt(List::size).sum();
+    }
+
+    /** Whether enough of the jobs were accepted, changed rows, and reached their end. */
+    public boolean hasExecutedEnough() {
+        return executed >= LEAST_EXECUTED_SHARE * jobs;
+    }
+
+    /** The numbers of all jobs so far, in several lines. */
+    public String summary() {
+        StringBuilder text = new StringBuilder(String.format(
+                Locale.ROOT,
+                "%s: %,d jobs, %,d broke a property, %,d changed rows and reached their end\n",
+                kind,
+                jobs,
+                violations(),
+                executed));
+        text.append("  outcomes: ").append(outcomes).append('\n');
+        text.append("  events in the jobs that reached their end: ")
+                .append(events)
+                .append('\n');
+        refusals.forEach((message, times) -> text.append("  ended " + times + " times with: " + message + "\n"));
+        violatingSeeds.forEach((violation, seeds) -> text.append("  BROKEN " + seeds.size() + " times: " + violation
+                + "; first seeds " + seeds.stream().limit(8).toList() + "\n"));
+        return text.toString();
+    }
+
+    @Override
+    public void close() throws SQLException {
+        server.close();
+    }
+}

@@ -1,0 +1,125 @@
+package dev.freno.bench.change;
+
+import dev.freno.bench.change.JobCase.Action;
+import dev.freno.bench.change.JobCase.Command;
+import dev.freno.bench.change.JobCase.Reads;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Writes one job in one of the ways in which a user can give it to {@code freno change}. */
+record Commands(Dice dice, Schema schema, Action action, Reads reads, String condition, String assignments) {
+    static final String NO_ITEMS = "not exists (select 1 from items where items.ordered = orders.n)";
+
+    private static final Pattern BY_REGION =
+            Pattern.compile("shop in \\(select id from shops where (region <= \\d)\\)");
+    private static final String DUPLICATES = "exists (select 1 from orders newer where newer.mail";
+
+    /** A number that is compared with, and can be replaced by a variable. */
+    private static final Pattern BOUND = Pattern.compile("(?<=[<>=] )\\d+");
+
+    Command generate() {
+        boolean hasOptions = action == Action.DELETE || action == Action.UPDATE || action == Action.MOVE;
+        if (hasOptions && dice.oneIn(3)) {
+            return accepted(options());
+        }
+        if (action == Action.DELETE_WITH_ITEMS && schema.allowsChildrenFirst() && !dice.oneIn(4)) {
+            return accepted(List.of("--delete-from", "orders", "--where", condition, "--children-first"));
+        }
+        // As two jobs, the second would fail at an item that another session has added in between.
+        boolean needsOneTransaction =
+                action == Action.DELETE_WITH_ITEMS && schema.items() == Schema.ForeignKey.RESTRICT;
+        if (needsOneTransaction || dice.oneIn(3)) {
+            List<String> statements = statements(" where (" + validCondition() + ") and {chunk}");
+            return accepted(action == Action.COPY ? List.of("--table", "orders", statements.getFirst()) : statements);
+        }
+        return pasted();
+    }
+
+    private static Command accepted(List<String> arguments) {
+        return new Command(arguments, false);
+    }
+
+    private List<String> options() {
+        if (action == Action.UPDATE) {
+            return List.of("--update", "orders", "--set", assignments, "--where", condition);
+        }
+        return action == Action.MOVE
+                ? List.of("--delete-from", "orders", "--where", condition, "--move-to", "old_orders")
+                : List.of("--delete-from", "orders", "--where", condition);
+    }
+
+    /** MySQL accepts a subquery on the table that a statement changes only inside a derived table. */
+    private String validCondition() {
+        return reads == Reads.ITS_OWN_TABLE && schema.server() == ServerKind.MYSQL
+                ? "n in (select n from (select n from orders where " + condition + ") found)"
+                : condition;
+    }
+
+    private List<String> statements(String where) {
+        String copy = "insert into old_orders select * from orders" + where;
+        String delete = "delete from orders" + where;
+        return switch (action) {
+            case DELETE -> List.of(delete);
+            case UPDATE -> List.of("update orders set " + assignments + where);
+            case MOVE -> List.of(copy, delete);
+            case COPY -> List.of(copy);
+            case DELETE_WITH_ITEMS ->
+                List.of("delete from items where ordered in (select n from orders" + where + ")", delete);
+        };
+    }
+
+    private Command pasted() {
+        String where = validCondition();
+        boolean isOneStatement = action == Action.DELETE || action == Action.UPDATE;
+        String join = isOneStatement ? join() : "";
+        if (!join.isEmpty()) {
+            return accepted(List.of(join));
+        }
+        if (isOneStatement && condition.equals("true")) {
+            return new Command(statements(""), true);
+        }
+        if (isOneStatement && !schema.isPostgres() && dice.oneIn(8)) {
+            return new Command(statements(" where " + where + " limit 10"), true);
+        }
+        if (isOneStatement && schema.isPostgres() && reads == Reads.ITS_OWN_TABLE && dice.oneIn(3)) {
+            return accepted(List.of("with found as (select n from orders where " + where + ") "
+                    + statements(" where n in (select n from found)").getFirst()));
+        }
+        String settings = "";
+        Matcher bound = BOUND.matcher(where);
+        if (bound.find() && dice.oneIn(2)) {
+            settings = (schema.isPostgres() ? "set app.bound = " : "set @bound = ") + bound.group() + "; ";
+            where = bound.replaceFirst(schema.isPostgres() ? "current_setting('app.bound')::int" : "@bound");
+        }
+        return accepted(List.of(settings + String.join("; /* next; */ ", statements(" where " + where)) + ";"));
+    }
+
+    /** The job as a statement with a join; empty if its condition has no such form. */
+    private String join() {
+        Matcher byRegion = BY_REGION.matcher(condition);
+        if (byRegion.matches()) {
+            return join("shops s", "s.id = o.shop", "s." + byRegion.group(1));
+        }
+        if (condition.startsWith(DUPLICATES) && action == Action.DELETE && schema.isPostgres()) {
+            return join("orders newer", "newer.mail = o.mail", "newer.n > o.n");
+        }
+        if (condition.startsWith(DUPLICATES) && action == Action.DELETE) {
+            return "delete o from orders o join orders newer on newer.mail = o.mail and newer.n > o.n";
+        }
+        return condition.equals(NO_ITEMS) && action == Action.DELETE && !schema.isPostgres()
+                ? "delete o from orders o left join items i on i.ordered = o.n where i.id is null"
+                : "";
+    }
+
+    private String join(String table, String on, String where) {
+        String set = assignments.replace("orders.", "o.");
+        if (schema.isPostgres()) {
+            return (action == Action.DELETE ? "delete from orders o using " : "update orders o set " + set + " from ")
+                    + table + " where " + on + " and " + where;
+        }
+        String tables = "orders o join " + table + " on " + on;
+        return (action == Action.DELETE ? "delete o from " + tables : "update " + tables + " set " + set) + " where "
+                + where;
+    }
+}

@@ -1,0 +1,165 @@
+package dev.freno.bench.change;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of one run of a job, which are lost at an exact statement or commit. The server then rolls back the
+ * open transaction, and each further use of the connection fails as it does in a JDBC driver.
+ */
+final class FaultyNetwork implements AutoCloseable {
+    private final OracleServer server;
+    private final Account account;
+    private final List<String> settings;
+    private final List<Session> sessions = new ArrayList<>();
+    private @Nullable Fault planned;
+    private int statementsBeforeFault;
+    private int faults;
+
+    enum Fault {
+        /** The server never gets the next commit. */
+        BEFORE_COMMIT,
+        /** The server commits, but its answer is lost. */
+        AFTER_COMMIT,
+        /** The server executes a statement, but its answer is lost. */
+        AFTER_STATEMENT
+    }
+
+    /** @param settings statements that are executed in each new session */
+    FaultyNetwork(OracleServer server, Account account, List<String> settings) {
+        this.server = server;
+        this.account = account;
+        this.settings = settings;
+    }
+
+    Connection connect() throws SQLException {
+        Session session = new Session(server.acquire(account));
+        sessions.add(session);
+        for (String setting : settings) {
+            Database.execute(session.real, setting);
+        }
+        return (Connection) proxy(Connection.class, session::invokeConnection);
+    }
+
+    /** @param statements how many statements succeed before an {@link Fault#AFTER_STATEMENT} */
+    void plan(Fault fault, int statements) {
+        planned = fault;
+        statementsBeforeFault = statements;
+    }
+
+    void cancelFault() {
+        planned = null;
+    }
+
+    /** How many connections have been lost so far. */
+    int faults() {
+        return faults;
+    }
+
+    @Override
+    public void close() throws SQLException {
+        for (Session session : sessions) {
+            session.end();
+        }
+    }
+
+    private static Object proxy(Class<?> type, InvocationHandler handler) {
+        return Proxy.newProxyInstance(FaultyNetwork.class.getClassLoader(), new Class<?>[] {type}, handler);
+    }
+
+    private static @Nullable Object forward(Object target, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException failure) {
+            throw failure.getCause() == null ? failure : failure.getCause();
+        }
+    }
+
+    private static SQLException connectionLost() {
+        return new SQLNonTransientConnectionException("the connection was lost", "08006");
+    }
+
+    private final class Session {
+        private final Connection real;
+        private boolean hasEnded;
+
+        Session(Connection real) {
+            this.real = real;
+        }
+
+        @Nullable Object invokeConnection(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+            switch (method.getName()) {
+                case "close", "abort" -> {
+                    end();
+                    return null;
+                }
+                case "isClosed" -> {
+                    return hasEnded;
+                }
+                case "isValid" -> {
+                    return !hasEnded;
+                }
+                case "equals" -> {
+                    return arguments != null
+                            && arguments[0] instanceof Proxy other
+                            && Proxy.getInvocationHandler(other).equals(Proxy.getInvocationHandler(proxy));
+                }
+                case "hashCode", "toString" -> {
+                    return forward(this, method, arguments);
+                }
+                default -> {}
+            }
+            if (hasEnded) {
+                throw connectionLost();
+            }
+            boolean isCommit = method.getName().equals("commit");
+            if (isCommit && planned == Fault.BEFORE_COMMIT) {
+                throw lose();
+            }
+            Object result = forward(real, method, arguments);
+            if (isCommit && planned == Fault.AFTER_COMMIT) {
+                throw lose();
+            }
+            return result instanceof Statement statement
+                    ? proxy(method.getReturnType(), (_, called, values) -> invokeStatement(statement, called, values))
+                    : result;
+        }
+
+        private @Nullable Object invokeStatement(Statement statement, Method method, Object @Nullable [] arguments)
+                throws Throwable {
+            boolean executes = method.getName().startsWith("execute");
+            if (executes && hasEnded) {
+                throw connectionLost();
+            }
+            Object result = forward(statement, method, arguments);
+            if (executes && planned == Fault.AFTER_STATEMENT && statementsBeforeFault-- == 0) {
+                throw lose();
+            }
+            return result;
+        }
+
+        private SQLException lose() throws SQLException {
+            planned = null;
+            faults++;
+            end();
+            return connectionLost();
+        }
+
+        void end() throws SQLException {
+            if (!hasEnded) {
+                hasEnded = true;
+                server.release(account, real);
+            }
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package dev.freno.bench.change;
+
+import dev.freno.bench.change.JobCase.Action;
+import dev.freno.bench.change.JobCase.Reads;
+import dev.freno.bench.change.Schema.ForeignKey;
+import dev.freno.bench.change.Schema.Quirk;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** Generates the case of a seed. {@link Dice#line} fills the {@code ~} and {@code ?} of the templates with numbers. */
+final class JobCases {
+    /** So many consecutive seeds share a schema, because creating the tables costs more than running a job. */
+    private static final int SEEDS_PER_SCHEMA = 5;
+
+    private static final String ROW_CONDITIONS = """
+            true
+            total < ~
+            total < ~ or total is null
+            state = 'old'
+            state = 'old' and total > ?0
+            not (customer = ?)
+            created < '2021-0?-07'
+            follows is null
+            times = 0
+            """;
+
+    private static final String INDEXED_CONDITIONS = """
+            created < '2020-04-1?'
+            created < '2020-05-01' and total > ?
+            created between '2021-01-0?' and '2021-03-31'
+            created > '2022-03-1?'
+            state = 'done'
+            state = 'old' and total < 2?
+            """;
+
+    private static final String SHOP_CONDITIONS = """
+            shop in (select id from shops where region <= ?)
+            shop not in (select id from shops where quota < ~)
+            not exists (select 1 from shops where shops.id = orders.shop and shops.quota > ~)
+            total < (select avg(quota) from shops)
+            """;
+
+    private static final String ITEM_CONDITIONS = Commands.NO_ITEMS + "\n" + """
+            n not in (select ordered from items where ordered is not null)
+            n in (select ordered from items where note = 'late')
+            count_items(n) = 0
+            total < ~ and (select count(*) from items) > 30
+            """;
+
+    private static final String OWN_TABLE_CONDITIONS = """
+            total < (select avg(total) from orders)
+            total > (select avg(other.total) from orders other where other.customer = orders.customer)
+            n in (select n from (select n from orders order by created, n limit 1?) oldest)
+            n in (select n from (select n from orders order by total desc, n limit 1?) largest)
+            exists (select 1 from orders newer where newer.mail = orders.mail and newer.n > orders.n)
+            n not in (select max(n) from orders group by mail)
+            mail in (select mail from orders group by mail having count(*) > 1)
+            customer in (select customer from orders group by customer having count(*) > 2 + ?)
+            customer in (select customer from customers where placed > 2 + ?)
+            count_orders(customer) > 2 + ?
+            not exists (select 1 from orders reply where reply.follows = orders.n)
+            follows in (select n from orders where state = 'old')
+            """;
+
+    /** Most of 1,200 orders match, and no index is needed to find them quickly. */
+    private static final String LARGE_CONDITIONS = """
+            total < (select avg(total) + 40 from orders)
+            n in (select n from (select n from orders order by created, n limit 11~) oldest)
+            """;
+
+    private static final String ASSIGNMENTS = """
+            times = times + 1
+            times = times + 1, total = total + 30
+            times = times + 1, state = 'done'
+            times = times + 1, created = created + interval '1' month
+            times = times + 1, customer = customer + 1
+            times = times + 1, total = (select quota from shops where shops.id = orders.shop)
+            times = 1
+            """;
+
+    private final Dice dice;
+    private final Schema schema;
+
+    private JobCases(Dice dice, Schema schema) {
+        this.dice = dice;
+        this.schema = schema;
+    }
+
+    static JobCase generate(ServerKind server, long seed) {
+        Schema schema = Schema.generate(server, new Dice(Math.floorDiv(seed, SEEDS_PER_SCHEMA)).split());
+        return new JobCases(new Dice(seed), schema).generate();
+    }
+
+    private JobCase generate() {
+        Action action = action();
+        Reads reads = reads(action);
+        boolean hasLongKeys = schema.key() == Schema.Key.CODE
+                && reads == Reads.ITS_OWN_TABLE
+                && schema.follows() != ForeignKey.CASCADE
+                && dice.oneIn(3);
+        String condition = hasLongKeys ? dice.line(LARGE_CONDITIONS) : condition(reads, action);
+        if (schema.items() == ForeignKey.RESTRICT && (action == Action.DELETE || action == Action.MOVE)) {
+            condition = "(" + condition + ") and " + Commands.NO_ITEMS;
+        }
+        String assignments = action == Action.UPDATE ? dice.line(ASSIGNMENTS) : "";
+        return new JobCase(
+                schema,
+                action,
+                reads,
+                condition,
+                assignments,
+                new Commands(dice, schema, action, reads, condition, assignments).generate(),
+                account(action),
+                events(action),
+                hasLongKeys ? 1_200 : reads == Reads.AN_INDEX ? 120 : dice.between(20, 50),
+                hasLongKeys ? 200 : dice.between(3, 8),
+                hasLongKeys);
+    }
+
+    private Action action() {
+        if (schema.key() == Schema.Key.NONE && !dice.oneIn(10)) {
+            return dice.oneIn(3) ? Action.MOVE : Action.DELETE; // most other jobs need a key
+        }
+        if (schema.allowsChildrenFirst() && dice.oneIn(4)) {
+            return Action.DELETE_WITH_ITEMS;
+        }
+        if (schema.quirk() == Quirk.NARROW_ARCHIVE || schema.quirk() == Quirk.GENERATED_COLUMN || schema.keepsRows()) {
+            return dice.pick(List.of(Action.MOVE, Action.MOVE, Action.DELETE, Action.UPDATE));
+        }
+        // A cascade into an order that has items would make the plain statement fail.
+        if (schema.items() == ForeignKey.RESTRICT && schema.follows() == ForeignKey.CASCADE) {
+            return dice.oneIn(4) ? Action.COPY : Action.UPDATE;
+        }
+        // A move that cascades has to be refused, so it is tried less often.
+        boolean cascades = schema.items() == ForeignKey.CASCADE || schema.follows() != ForeignKey.NONE;
+        if (dice.oneIn(cascades ? 8 : 3)) {
+            return Action.MOVE;
+        }
+        if (dice.oneIn(7)) {
+            return dice.oneIn(3) ? Action.COPY : Action.DELETE_WITH_ITEMS;
+        }
+        return dice.oneIn(2) ? Action.DELETE : Action.UPDATE;
+    }
+
+    private Reads reads(Action action) {
+        if (schema.hasTenants() || schema.keepsRows()) {
+            return dice.oneIn(3) ? Reads.OTHER_TABLES : Reads.THE_ROW;
+        }
+        if (action == Action.MOVE && dice.oneIn(15)) {
+            return Reads.CHANCE;
+        }
+        if (schema.hasIndexes() && dice.oneIn(4)) {
+            return Reads.AN_INDEX;
+        }
+        // The second of two plain statements would evaluate such a condition on other rows than the first.
+        boolean allowsOwnTable = action != Action.DELETE_WITH_ITEMS && action != Action.COPY;
+        // Without a key, there can be no key list, so such a condition has to be refused.
+        return allowsOwnTable && dice.between(1, schema.key() == Schema.Key.NONE ? 30 : 5) <= 2
+                ? Reads.ITS_OWN_TABLE
+                : dice.pick(List.of(Reads.THE_ROW, Reads.OTHER_TABLES));
+    }
+
+    private String condition(Reads reads, Action action) {
+        return switch (reads) {
+            case THE_ROW -> dice.line(ROW_CONDITIONS);
+            case AN_INDEX -> dice.line(INDEXED_CONDITIONS);
+            case OTHER_TABLES ->
+                dice.line(action == Action.DELETE_WITH_ITEMS ? SHOP_CONDITIONS : SHOP_CONDITIONS + ITEM_CONDITIONS);
+            case ITS_OWN_TABLE -> dice.line(OWN_TABLE_CONDITIONS);
+            case CHANCE -> schema.isPostgres() ? "random() < 0.5" : "rand() < 0.5";
+        };
+    }
+
+    private Account account(Action action) {
+        if (schema.hasTenants() || schema.quirk() == Quirk.POLICY_KEEPS_ROWS) {
+            return Account.COLLEAGUE;
+        }
+        // MariaDB hides foreign keys from an account with rights on single tables, so its moves have to be refused.
+        if (action == Action.MOVE && schema.server() == ServerKind.MARIADB && !dice.oneIn(3)) {
+            return Account.OWNER;
+        }
+        return dice.oneIn(10) ? Account.GUEST : dice.oneIn(3) ? Account.COLLEAGUE : Account.OWNER;
+    }
+
+    /** Each case has only a few kinds of events, so that a failure shows which of them matter. */
+    private Set<Event> events(Action action) {
+        Set<Event> events = EnumSet.noneOf(Event.class);
+        for (Event event : EnumSet.complementOf(EnumSet.of(Event.ADVICE))) {
+            int oneIn =
+                    switch (event) {
+                        case WRITE, CHANGE_KEY -> 2;
+                        case STOP, LOSE_CONNECTION -> 3;
+                        case KILL, SECOND_RUN -> 5;
+                        case ALTER_TABLE, EARLIER_JOB -> 7;
+                        case CHANGE_ROLE, RELOAD, NEXT_NIGHT, ADVICE -> 10;
+                    };
+            if (dice.oneIn(oneIn)) {
+                events.add(event);
+            }
+        }
+        if (schema.key() != Schema.Key.STAGE_AND_ID || action == Action.COPY) {
+            events.remove(Event.CHANGE_KEY);
+        }
+        if (schema.hasTenants() || schema.quirk() == Quirk.POLICY_KEEPS_ROWS) {
+            events.remove(Event.CHANGE_ROLE);
+        }
+        return events;
+    }
+}

@@ -1,0 +1,174 @@
+package dev.freno.bench.change;
+
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.LabCluster;
+import dev.freno.lab.LabConfig;
+import dev.freno.lab.MySqlServer;
+import dev.freno.lab.PostgresCluster;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.Map;
+
+/**
+ * A database server without durability, with the databases {@code shop} and {@code untouched} and a login for each
+ * {@link Account}. A session waits one second for a lock, so a job that keeps locks between its steps causes an error
+ * instead of a deadlock of the only thread.
+ */
+final class OracleServer implements AutoCloseable {
+    private static final String ADMINISTRATOR = "administrator";
+
+    private final ServerKind kind;
+    private final DatabaseServer server;
+    private final Runnable stop;
+    private final Database shop;
+    private final Database untouched;
+
+    /** A new session of PostgreSQL costs more than a whole job, so its connections are used again. */
+    private final Map<Account, Deque<Connection>> idle = new EnumMap<>(Account.class);
+
+    private OracleServer(ServerKind kind, DatabaseServer server, Runnable stop) throws SQLException {
+        this.kind = kind;
+        this.server = server;
+        this.stop = stop;
+        try {
+            if (kind == ServerKind.POSTGRESQL) {
+                createPostgresAccounts(server);
+            } else {
+                createMySqlAccounts(server);
+            }
+            shop = new Database(kind, "shop", connect(ADMINISTRATOR, "shop"));
+            untouched = new Database(kind, "untouched", connect(ADMINISTRATOR, "untouched"));
+        } catch (SQLException | RuntimeException failure) {
+            stop.run();
+            throw failure;
+        }
+    }
+
+    /** @param mySqlRoot the directory in which MySQL is installed; only read for {@link ServerKind#MYSQL} */
+    static OracleServer start(ServerKind kind, Path mySqlRoot) throws SQLException {
+        return switch (kind) {
+            case POSTGRESQL -> {
+                PostgresCluster cluster = PostgresCluster.start(LabConfig.of(0)
+                        .with("autovacuum", "off")
+                        .with("jit", "off")
+                        .with("synchronous_commit", "off")
+                        .with("full_page_writes", "off")
+                        .with("random_page_cost", "1")
+                        .with("lock_timeout", "1s"));
+                yield new OracleServer(kind, cluster.primary(), cluster::close);
+            }
+            case MARIADB -> {
+                LabCluster cluster = LabCluster.start(LabConfig.of(0)
+                        .with("innodb-flush-method", "nosync")
+                        .with("innodb-doublewrite", "OFF")
+                        .with("innodb-stats-auto-recalc", "OFF")
+                        .with("debug-no-sync", "ON"));
+                cluster.heartbeat().pause();
+                yield new OracleServer(kind, cluster.primary(), cluster::close);
+            }
+            case MYSQL -> {
+                MySqlServer server = MySqlServer.start(
+                        mySqlRoot,
+                        1,
+                        "--innodb-flush-method=nosync",
+                        "--innodb-doublewrite=OFF",
+                        "--innodb-stats-auto-recalc=OFF",
+                        "--innodb-buffer-pool-size=64M",
+                        "--innodb-log-writer-threads=OFF",
+                        "--performance-schema=OFF",
+                        "--sync-binlog=0");
+                yield new OracleServer(kind, server, server::close);
+            }
+        };
+    }
+
+    private static void createPostgresAccounts(DatabaseServer server) {
+        for (Account account : Account.values()) {
+            server.execute("create role " + account.userName() + " login");
+        }
+        server.execute(
+                "create role " + ADMINISTRATOR + " superuser login",
+                "create database shop owner " + Account.OWNER.userName(),
+                "create database untouched owner " + Account.OWNER.userName(),
+                "copy (select 'host all all 127.0.0.1/32 trust') to '" + server.queryText("show hba_file") + "'",
+                "select pg_reload_conf()");
+    }
+
+    private static void createMySqlAccounts(DatabaseServer server) {
+        for (Account account : Account.values()) {
+            server.execute("create user " + account.userName());
+        }
+        server.execute(
+                "create user " + ADMINISTRATOR,
+                "grant all on *.* to " + ADMINISTRATOR + " with grant option",
+                "create database shop",
+                "create database untouched",
+                "grant all on shop.* to " + Account.OWNER.userName(),
+                "grant create, select, insert, update, delete on shop.freno_jobs to " + Account.COLLEAGUE.userName(),
+                "set global innodb_lock_wait_timeout = 1, global lock_wait_timeout = 1");
+    }
+
+    private Connection connect(String user, String database) throws SQLException {
+        String url = kind == ServerKind.POSTGRESQL
+                ? "jdbc:postgresql://%s/%s?sslmode=disable"
+                : "jdbc:mariadb://%s/%s?allowPublicKeyRetrieval=true";
+        return DriverManager.getConnection(url.formatted(server.address(), database), user, "");
+    }
+
+    /** The database in which jobs run. */
+    Database shop() {
+        return shop;
+    }
+
+    /** The database that gets the writes of other sessions, but not those of the job. */
+    Database untouched() {
+        return untouched;
+    }
+
+    /** A session in {@code shop} with default settings. The caller passes it to {@link #release} afterwards. */
+    Connection acquire(Account account) throws SQLException {
+        Connection reused = idleConnections(account).poll();
+        return reused != null ? reused : connect(account.userName(), "shop");
+    }
+
+    /** Ends the session's transaction, and releases its locks, before it returns. */
+    void release(Account account, Connection connection) throws SQLException {
+        if (!connection.getAutoCommit()) {
+            connection.rollback();
+            connection.setAutoCommit(true);
+        }
+        if (kind == ServerKind.POSTGRESQL) {
+            connection.setReadOnly(false);
+            Database.execute(connection, "rollback");
+            Database.execute(connection, "discard all");
+            idleConnections(account).push(connection);
+        } else {
+            Database.execute(connection, "rollback");
+            Database.execute(connection, "do release_all_locks()");
+            connection.close();
+        }
+    }
+
+    private Deque<Connection> idleConnections(Account account) {
+        return idle.computeIfAbsent(account, _ -> new ArrayDeque<>());
+    }
+
+    @Override
+    public void close() throws SQLException {
+        try (shop;
+                untouched) {
+            for (Deque<Connection> connections : idle.values()) {
+                for (Connection connection : connections) {
+                    connection.close();
+                }
+            }
+        } finally {
+            stop.run();
+        }
+    }
+}

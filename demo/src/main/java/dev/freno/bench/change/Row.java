@@ -1,0 +1,35 @@
+package dev.freno.bench.change;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** The values of a row as texts, by the names of their columns. SQL's NULL is the text {@code null}. */
+record Row(Map<String, String> values) {
+    static final String NULL = "null";
+
+    String get(String column) {
+        return Objects.requireNonNull(values.get(column), column);
+    }
+
+    /** The value of an integer column, or -1 for NULL. */
+    int number(String column) {
+        return get(column).equals(NULL) ? -1 : Integer.parseInt(get(column));
+    }
+
+    /** The value as an SQL literal. */
+    String literal(String column) {
+        return get(column).equals(NULL) ? NULL : "'" + get(column) + "'";
+    }
+
+    Row with(String column, String value) {
+        Map<String, String> changed = new LinkedHashMap<>(values);
+        changed.put(column, value);
+        return new Row(changed);
+    }
+
+    @Override
+    public String toString() {
+        return values.toString();
+    }
+}

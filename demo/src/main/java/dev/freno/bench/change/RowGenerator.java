@@ -1,0 +1,113 @@
+package dev.freno.bench.change;
+
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Generates the rows of one case. No two orders get the same {@code n}, even after a {@code TRUNCATE}. */
+final class RowGenerator {
+    static final int SHOPS = 8;
+
+    private static final LocalDate FIRST_DAY = LocalDate.of(2020, 1, 1);
+    private static final int DAYS = 900;
+
+    /** A prime that is larger than any table, by which the keys are shuffled. */
+    private static final int KEYS = 2_003;
+
+    /** So many items of one order do not fit into a transaction of {@code --children-first}. */
+    private static final int LARGE_FAMILY = 130;
+
+    private final Dice dice;
+    private final JobCase job;
+    private final boolean hasShuffledKeys;
+    private int lastOrder;
+    private int lastItem;
+
+    /** The {@code n} of the last order before the newest load, so that each load has the same keys. */
+    private int loadedAfter;
+
+    RowGenerator(Dice dice, JobCase job) {
+        this.dice = dice;
+        this.job = job;
+        this.hasShuffledKeys = dice.oneIn(2);
+    }
+
+    String insertShops() {
+        return "insert into shops values "
+                + IntStream.rangeClosed(1, SHOPS).mapToObj(this::shop).collect(Collectors.joining(", "));
+    }
+
+    String shop(int id) {
+        return "(" + id + ", " + dice.between(1, 5) + ", " + dice.between(0, 99) + ")";
+    }
+
+    /** The statements that fill the empty tables {@code orders} and {@code items}. */
+    List<String> insertOrdersAndItems() {
+        loadedAfter = lastOrder;
+        List<Row> orders = new ArrayList<>();
+        for (int i = 0; i < job.rows(); i++) {
+            Row order = order();
+            boolean isReply = i > 3 && dice.oneIn(3);
+            orders.add(isReply ? order.with("follows", dice.pick(orders).get("n")) : order);
+        }
+        int largeFamily = job.deletesChildrenFirst() ? LARGE_FAMILY : 0;
+        Row largeParent = dice.pick(orders);
+        String items = IntStream.range(0, Math.min(job.rows(), 40) + largeFamily)
+                .mapToObj(i -> item((i < largeFamily ? largeParent : dice.pick(orders)).number("n")))
+                .collect(Collectors.joining(", "));
+        return List.of(insertOrders(orders), "insert into items values " + items);
+    }
+
+    static String insertOrders(List<Row> orders) {
+        List<String> columns = List.of(Schema.COLUMNS.split(", ", -1));
+        return "insert into orders (" + Schema.COLUMNS + ") values "
+                + orders.stream()
+                        .map(order -> columns.stream().map(order::literal).collect(Collectors.joining(", ", "(", ")")))
+                        .collect(Collectors.joining(", "));
+    }
+
+    String item(int order) {
+        return "(" + ++lastItem + ", " + order + ", " + (dice.oneIn(3) ? "'late'" : "'sent'") + ")";
+    }
+
+    /** A new order that follows no other. */
+    Row order() {
+        int n = ++lastOrder;
+        int place = n - loadedAfter;
+        int id = hasShuffledKeys ? place * 787 % KEYS : place;
+        Map<String, String> values = new LinkedHashMap<>();
+        values.put("id", Integer.toString(id));
+        values.put("code", "aBZ_".charAt(id % 4) + "" + id + (job.hasLongKeys() ? "x".repeat(235) : ""));
+        values.put("n", Integer.toString(n));
+        values.put("tenant", (dice.oneIn(2) ? Account.COLLEAGUE : Account.NEIGHBOUR).userName());
+        values.put("follows", Row.NULL);
+        values.put("times", "0");
+        for (String column : List.of("day", "stage", "customer", "shop", "created", "total", "state", "mail")) {
+            values.put(column, value(column));
+        }
+        return new Row(values);
+    }
+
+    /** A random value for a column of {@code orders}. */
+    String value(String column) {
+        if (!column.equals("day") && !column.equals("stage") && dice.oneIn(25)) {
+            return Row.NULL;
+        }
+        return switch (column) {
+            case "day" -> FIRST_DAY.plusDays(dice.between(0, 4)).toString();
+            case "stage" -> dice.pick(List.of("open", "paid", "sent"));
+            case "customer" -> Integer.toString(dice.between(1, 6));
+            case "shop" -> Integer.toString(dice.between(1, SHOPS + 2));
+            case "created" ->
+                FIRST_DAY.plusDays(dice.between(0, DAYS / 10) * 10L).toString();
+            case "total" -> Integer.toString(dice.between(0, 99));
+            case "state" -> dice.oneIn(10) ? "done" : dice.oneIn(2) ? "old" : "new";
+            case "mail" -> "m" + dice.between(0, job.rows() / 2);
+            default -> throw new IllegalArgumentException(column);
+        };
+    }
+}

@@ -1,0 +1,482 @@
+package dev.freno.bench.change;
+
+import dev.freno.bench.change.FaultyNetwork.Fault;
+import dev.freno.bench.change.JobCase.Action;
+import dev.freno.bench.change.Schema.Quirk;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Plays one case: it runs the job step by step, lets events happen in between, and does what the command advises when
+ * the job stops. A broken property ends it with a {@link Property.Violation}.
+ */
+final class Scenario implements AutoCloseable {
+    private static final int MOST_STEPS = 600;
+
+    /** The most events that interrupt a job, so that it can end. Writes of other sessions are not limited. */
+    private static final int MOST_INTERRUPTIONS = 4;
+
+    private static final String INTEGRITY_VIOLATION = "23";
+
+    private final OracleServer server;
+    private final JobCase job;
+    private final Dice dice;
+    private final RowGenerator rows;
+    private final OtherSessions others;
+    private final List<String> story = new ArrayList<>();
+    private final Set<Event> played = EnumSet.noneOf(Event.class);
+
+    private final List<Run> started = new ArrayList<>();
+    private final List<Run> running = new ArrayList<>();
+
+    /** Commands that have been typed, and connect when no other run is left. */
+    private final Deque<Run> waiting = new ArrayDeque<>();
+
+    /** How many rows all runs have changed, by tenant and table. */
+    private final Map<String, Map<String, Long>> totals = new HashMap<>();
+
+    private PropertyCheck check;
+    private List<String> arguments;
+    private long typedNanos = System.nanoTime() - Duration.ofMinutes(1).toNanos();
+    private String jobName = "freno change 0123456789ab";
+    private int interruptions;
+    private boolean othersHaveWritten;
+    private Outcome outcome = Outcome.DONE;
+    private String refusal = "";
+    private Optional<String> keptRowsStatement = Optional.empty();
+
+    /** How a job has ended without breaking a property. */
+    enum Outcome {
+        /** With exit status 0. */
+        DONE,
+        /** With status 1, because it could not tell whether some rows still match, or was not allowed to delete them. */
+        KEPT_ROWS,
+        /** With status 1 halfway, because going on could have lost or doubled rows. */
+        GAVE_UP,
+        /** With status 1 before it changed a row. */
+        REFUSED
+    }
+
+    /** One process of {@code freno change}. */
+    private final class Run {
+        final int number = started.size() + 1;
+        final Account account;
+        final String tenant;
+        final FaultyNetwork network;
+        final EngineRun engine;
+        final Map<String, Long> ownCounts = new HashMap<>();
+        Map<String, Long> totalsAtStart = Map.of();
+        int steps;
+        boolean diesAtFault;
+
+        Run(Account account, String tenant) {
+            this.account = account;
+            this.tenant = tenant;
+            this.network = new FaultyNetwork(server, account, sessionSettings(tenant));
+            this.engine = new EngineRun(arguments, jobName, typedNanos, job.chunkRows(), network);
+            started.add(this);
+        }
+    }
+
+    /** Creates and fills the tables. */
+    Scenario(OracleServer server, JobCase job, long seed) throws SQLException {
+        this.server = server;
+        this.job = job;
+        this.arguments = job.command().arguments();
+        this.dice = new Dice(~seed);
+        this.rows = new RowGenerator(dice.split(), job);
+        this.others = new OtherSessions(dice.split(), rows, job.condition());
+        server.shop().reset(job.schema());
+        server.untouched().reset(job.schema());
+        this.check = fill(server, job, rows);
+    }
+
+    private static PropertyCheck fill(OracleServer server, JobCase job, RowGenerator rows) throws SQLException {
+        List<String> inserts = new ArrayList<>(rows.insertOrdersAndItems());
+        inserts.add(rows.insertShops());
+        server.shop().execute(inserts);
+        server.untouched().execute(inserts);
+        server.shop().analyze();
+        return new PropertyCheck(job, server);
+    }
+
+    Outcome play() throws SQLException {
+        if (job.events().contains(Event.EARLIER_JOB)) {
+            runEarlierJob();
+        }
+        runToEnd(job.events());
+        if (outcome == Outcome.DONE && job.events().contains(Event.NEXT_NIGHT)) {
+            story.add("next night: the tables are filled again");
+            played.add(Event.NEXT_NIGHT);
+            server.shop().deleteAllRows();
+            server.untouched().deleteAllRows();
+            check = fill(server, job, rows);
+            othersHaveWritten = false;
+            // The test cannot wait for a night, so the command is dated after the end of the first job instead.
+            typedNanos = System.nanoTime() + Duration.ofHours(1).toNanos();
+            runToEnd(Set.of());
+        }
+        return outcome;
+    }
+
+    /** The steps and events so far, one in each line. */
+    List<String> story() {
+        return story;
+    }
+
+    Set<Event> playedEvents() {
+        return played;
+    }
+
+    int changedOrders() {
+        return check.changedOrders();
+    }
+
+    /** The message with which the job was refused or has given up. */
+    String refusal() {
+        return refusal;
+    }
+
+    private List<String> sessionSettings(String tenant) {
+        List<String> settings = new ArrayList<>();
+        if (job.schema().quirk() == Quirk.TENANTS_BY_SETTING) {
+            settings.add("set app.tenant = '" + tenant + "'");
+        }
+        if (job.schema().quirk() == Quirk.NARROW_ARCHIVE && !job.schema().isPostgres()) {
+            settings.add("set sql_mode = ''");
+        }
+        if (job.reads() == JobCase.Reads.AN_INDEX && job.schema().isPostgres()) {
+            settings.add("set enable_seqscan = off"); // as for a large table
+        }
+        return settings;
+    }
+
+    private void runEarlierJob() throws SQLException {
+        Account account = job.account() == Account.OWNER ? Account.COLLEAGUE : Account.OWNER;
+        List<String> other = List.of("--update", "shops", "--set", "quota = quota + 0", "--where", "true");
+        try (FaultyNetwork network = new FaultyNetwork(server, account, List.of());
+                EngineRun earlier = new EngineRun(other, "earlier", typedNanos, RowGenerator.SHOPS, network)) {
+            Progress progress = earlier.next();
+            for (int step = 0; progress instanceof Progress.Running && step < MOST_STEPS; step++) {
+                progress = earlier.next();
+            }
+            if (!(progress instanceof Progress.Finished)) {
+                throw Property.TRUE_REPORT.violation("failed without a cause", "the earlier job: " + progress);
+            }
+        }
+        story.add(account.userName() + " has run another job before");
+        played.add(Event.EARLIER_JOB);
+    }
+
+    private void runToEnd(Set<Event> events) throws SQLException {
+        boolean hasTenants = job.schema().hasTenants();
+        running.add(new Run(job.account(), hasTenants ? Account.COLLEAGUE.userName() : ""));
+        if (hasTenants) {
+            Account second = job.schema().quirk() == Quirk.TENANTS_BY_ROLE ? Account.NEIGHBOUR : job.account();
+            waiting.add(new Run(second, Account.NEIGHBOUR.userName()));
+        }
+        if (events.contains(Event.LOSE_CONNECTION) && dice.oneIn(3)) {
+            planFault(running.getFirst(), false); // hits the first write, or the checks before it
+        }
+        for (int step = 0; !running.isEmpty() || !waiting.isEmpty(); step++) {
+            if (step == MOST_STEPS) {
+                throw Property.TRUE_REPORT.violation("never ends", story.getLast());
+            }
+            if (running.isEmpty()) {
+                running.add(waiting.remove());
+            }
+            Run run = dice.pick(running);
+            step(run);
+            if (running.contains(run)) {
+                playEvents(events, run);
+            }
+        }
+        checkEnd();
+    }
+
+    private void step(Run run) throws SQLException {
+        Map<String, Long> tenantTotals = totals.computeIfAbsent(run.tenant, _ -> new HashMap<>());
+        if (run.steps++ == 0) {
+            run.totalsAtStart = Map.copyOf(tenantTotals);
+        }
+        int faultsBefore = run.network.faults();
+        Progress progress = run.engine.next();
+        story.add("run " + run.number + ": " + progress);
+        PropertyCheck.Changes changes = check.checkStep();
+        if (!changes.orders().isEmpty()) {
+            story.add("  changed the orders "
+                    + (job.hasLongKeys() ? changes.orders().size() : changes.orders()));
+        }
+        for (String table : countedTables()) {
+            long count =
+                    table.equals("items") ? changes.items() : changes.orders().size();
+            run.ownCounts.merge(table, count, Long::sum);
+            tenantTotals.merge(table, count, Long::sum);
+        }
+        switch (progress) {
+            case Progress.Running _ -> {
+                if (run.diesAtFault && run.network.faults() > faultsBefore && run.engine.advisesSameCommand()) {
+                    played.add(Event.KILL);
+                    stopAndResume(run, run.account);
+                }
+            }
+            case Progress.Finished finished -> {
+                end(run);
+                checkReport(run, finished);
+            }
+            case Progress.Refused(String message, List<String> advice) -> {
+                if (!followAdvice(run, advice)) {
+                    judgeError(run, message, true);
+                }
+            }
+            case Progress.Failed(String message) -> judgeError(run, message, false);
+        }
+    }
+
+    private List<String> countedTables() {
+        return switch (job.action()) {
+            case DELETE, UPDATE -> List.of("orders");
+            case MOVE -> List.of("orders", "old_orders");
+            case COPY -> List.of("old_orders");
+            case DELETE_WITH_ITEMS -> List.of("orders", "items");
+        };
+    }
+
+    private void playEvents(Set<Event> events, Run run) throws SQLException {
+        if (events.contains(Event.WRITE) && dice.oneIn(2)) {
+            write(Event.WRITE);
+        }
+        if (events.contains(Event.CHANGE_KEY) && dice.oneIn(3)) {
+            write(Event.CHANGE_KEY);
+        }
+        List<Event> possible =
+                events.stream().filter(event -> canInterrupt(event, run)).toList();
+        if (possible.isEmpty() || interruptions == MOST_INTERRUPTIONS || !dice.oneIn(3)) {
+            return;
+        }
+        interruptions++;
+        Event event = dice.pick(possible);
+        switch (event) {
+            case STOP -> stopAndResume(run, run.account);
+            case CHANGE_ROLE -> stopAndResume(run, run.account == Account.OWNER ? Account.COLLEAGUE : Account.OWNER);
+            case LOSE_CONNECTION, KILL -> {
+                planFault(run, event == Event.KILL);
+                return;
+            }
+            case SECOND_RUN -> {
+                Run second = new Run(run.account, run.tenant);
+                story.add("run " + second.number + " is typed");
+                (dice.oneIn(3) ? waiting : running).add(second);
+            }
+            case ALTER_TABLE -> {
+                Database shop = server.shop();
+                story.add(dice.oneIn(2) ? shop.rewriteOrders() : shop.addIndex(dice.line("total\ncreated\ncustomer")));
+                if (run.engine.advisesSameCommand() && !dice.oneIn(3)) {
+                    stopAndResume(run, run.account);
+                }
+            }
+            case RELOAD -> reload(run);
+            case WRITE, CHANGE_KEY, EARLIER_JOB, NEXT_NIGHT, ADVICE -> throw new IllegalStateException(event.name());
+        }
+        played.add(event);
+    }
+
+    /** A user who has been warned that the job would start over does not run the command again. */
+    private boolean canInterrupt(Event event, Run run) {
+        return switch (event) {
+            case LOSE_CONNECTION, KILL, ALTER_TABLE -> true;
+            case STOP, SECOND_RUN -> run.engine.advisesSameCommand();
+            case CHANGE_ROLE -> run.engine.advisesSameCommand() && job.account() != Account.GUEST;
+            // After the last chunk, the job is complete, and the same command rightly reports just that.
+            case RELOAD ->
+                run.engine.advisesSameCommand()
+                        && running.size() == 1
+                        && waiting.isEmpty()
+                        && !check.missedOrders(run.tenant).isEmpty();
+            case WRITE, CHANGE_KEY, EARLIER_JOB, NEXT_NIGHT, ADVICE -> false;
+        };
+    }
+
+    /** To the job, the statements look like one transaction, since it takes no step between them. */
+    private void write(Event event) throws SQLException {
+        for (int left = dice.between(1, 3); left > 0; left--) {
+            String sql = event == Event.WRITE ? others.write(check.now()) : others.changeKey(check.now());
+            try {
+                // The untouched database has all rows that a foreign key could protect, so it is the first to refuse.
+                server.untouched().execute(List.of(sql));
+            } catch (SQLException refused) {
+                if (String.valueOf(refused.getSQLState()).startsWith(INTEGRITY_VIOLATION)) {
+                    continue;
+                }
+                throw refused;
+            }
+            server.shop().execute(List.of(sql));
+            story.add("other session: " + sql);
+            played.add(event);
+            othersHaveWritten = true;
+        }
+        check.observeWrites();
+    }
+
+    private void planFault(Run run, boolean dies) {
+        Fault fault = dice.pick(List.of(Fault.values()));
+        int statements = dice.between(0, run.steps == 0 ? 30 : 6);
+        run.network.plan(fault, statements);
+        run.diesAtFault = dies;
+        story.add("run " + run.number + " will " + (dies ? "be killed " : "lose its connection ") + fault
+                + (fault == Fault.AFTER_STATEMENT ? " " + (statements + 1) : ""));
+    }
+
+    private void reload(Run run) throws SQLException {
+        end(run);
+        List<String> inserts = rows.insertOrdersAndItems();
+        for (Database database : List.of(server.shop(), server.untouched())) {
+            database.truncateOrders();
+            database.execute(inserts);
+        }
+        story.add("run " + run.number + " is stopped; orders is truncated and loaded again");
+        othersHaveWritten = true;
+        check.observeWrites();
+        check.expectMatchingRows();
+        running.add(new Run(run.account, run.tenant));
+    }
+
+    private void stopAndResume(Run run, Account account) throws SQLException {
+        end(run);
+        Run resumed = new Run(account, run.tenant);
+        story.add("run " + run.number + " is stopped; " + account.userName() + " types run " + resumed.number);
+        waiting.add(resumed);
+    }
+
+    private void end(Run run) throws SQLException {
+        running.remove(run);
+        if (run.network.faults() > 0) {
+            played.add(Event.LOSE_CONNECTION);
+        }
+        run.engine.close();
+        run.network.close();
+    }
+
+    /** Checks that an advised command is accepted. Returns whether it does the same job, and has been started. */
+    private boolean followAdvice(Run refused, List<String> advice) throws SQLException {
+        if (advice.isEmpty()) {
+            return false;
+        }
+        end(refused);
+        try (FaultyNetwork network = new FaultyNetwork(server, refused.account, sessionSettings(refused.tenant));
+                EngineRun advised = new EngineRun(advice, jobName, typedNanos, job.chunkRows(), network)) {
+            Progress first = advised.next();
+            if (first instanceof Progress.Refused || first instanceof Progress.Failed) {
+                throw Property.TRUE_REPORT.violation("advised a command that it refuses", first);
+            }
+        }
+        played.add(Event.ADVICE);
+        if (!job.command().needsAdvice()) {
+            return false;
+        }
+        arguments = advice;
+        running.add(new Run(refused.account, refused.tenant));
+        return true;
+    }
+
+    /** Decides whether the job had a reason to end with an error, and follows its advice. */
+    private void judgeError(Run run, String message, boolean isOwnMessage) throws SQLException {
+        end(run);
+        if (isOwnMessage && played.contains(Event.RELOAD) && EngineRun.advisesAnotherName(message)) {
+            jobName += "+";
+            running.add(new Run(run.account, run.tenant));
+            return;
+        }
+        boolean hasChangedRows = run.ownCounts.values().stream().anyMatch(count -> count > 0);
+        if (isOwnMessage
+                && !hasChangedRows
+                && run.account != job.account()
+                && !job.schema().hasTenants()) {
+            waiting.add(new Run(job.account(), run.tenant)); // another role may be refused, but not the first one
+            return;
+        }
+        boolean isFirstOfTenant = started.stream()
+                .noneMatch(other -> other.tenant.equals(run.tenant) && other.engine.wasAccepted() && other != run);
+        boolean isCommitUnknown = run.network.faults() > 0 && !run.engine.hasCheckpoint();
+        if (isOwnMessage && !hasChangedRows && (isFirstOfTenant || check.changedOrders() == 0)) {
+            outcome = check.changedOrders() == 0 ? Outcome.REFUSED : Outcome.GAVE_UP;
+        } else if (job.mayFail() || isCommitUnknown) {
+            outcome = Outcome.GAVE_UP;
+        } else {
+            throw Property.TRUE_REPORT.violation("failed without a cause", message);
+        }
+        refusal = message;
+    }
+
+    private void checkReport(Run run, Progress.Finished finished) {
+        Set<Integer> missed = check.missedOrders(run.tenant);
+        if (finished.keptRows() == 0) {
+            PropertyCheck.require(missed, Property.TRUE_REPORT, "exit status 0, but missed orders");
+        } else if (job.mayFail() || (othersHaveWritten && job.mayReadWhatItChanges())) {
+            outcome = Outcome.KEPT_ROWS;
+            keptRowsStatement = finished.keptRowsStatement().or(() -> keptRowsStatement);
+        } else {
+            throw Property.TRUE_REPORT.violation("kept rows without a cause", finished.keptRows());
+        }
+        finished.counts().ifPresent(counts -> countedTables().forEach(table -> checkCount(run, table, counts)));
+    }
+
+    /** A count covers the whole job, which has begun with this run or an earlier one, or else only this run. */
+    private void checkCount(Run run, String table, Map<String, Long> counts) {
+        long reported = counts.getOrDefault(table, 0L);
+        long total = totals.getOrDefault(run.tenant, Map.of()).getOrDefault(table, 0L);
+        List<Long> truthful = new ArrayList<>();
+        for (Run first : started) {
+            if (first.tenant.equals(run.tenant) && first.steps > 0 && !first.engine.hasResumed()) {
+                truthful.add(total - first.totalsAtStart.getOrDefault(table, 0L));
+            }
+        }
+        if (!run.engine.hasResumed()) {
+            truthful.add(run.ownCounts.getOrDefault(table, 0L));
+        }
+        // No server counts the rows that a cascade deletes. Without a checkpoint, a lost commit cannot be counted.
+        boolean mayBeLower = (job.deletes() && job.schema().follows() == Schema.ForeignKey.CASCADE)
+                || (run.network.faults() > 0 && !run.engine.hasCheckpoint());
+        // The server also counts a row that an idempotent update finds with its new values already.
+        boolean mayBeHigher = job.action() == Action.UPDATE
+                && !job.assignments().contains("times + 1")
+                && (started.size() > 1 || run.network.faults() > 0);
+        if (!truthful.contains(reported) && !(mayBeLower && reported <= total) && !mayBeHigher) {
+            throw Property.TRUE_REPORT.violation(
+                    "reported a wrong count", reported + " rows of " + table + " instead of " + truthful);
+        }
+    }
+
+    private void checkEnd() throws SQLException {
+        if (outcome == Outcome.DONE) {
+            check.checkKeyListIsRemoved();
+            if (!othersHaveWritten && job.reads() != JobCase.Reads.CHANCE) {
+                check.checkSameResult();
+            }
+        }
+        if (outcome == Outcome.KEPT_ROWS && !job.mayFail()) {
+            String advice = keptRowsStatement.orElseThrow(
+                    () -> Property.TRUE_REPORT.violation("kept rows without advice", story.getLast()));
+            story.add("as advised: " + advice);
+            server.shop().execute(EngineRun.splitStatements(advice));
+            check.checkOnce();
+            PropertyCheck.require(check.missedOrders(""), Property.TRUE_REPORT, "missed orders that it did not report");
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        for (Run run : started) {
+            end(run);
+        }
+    }
+}

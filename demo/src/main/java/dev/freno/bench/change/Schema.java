@@ -1,0 +1,150 @@
+package dev.freno.bench.change;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The tables of a case. Jobs change {@code orders}, whose column {@code n} identifies a row for the oracle whatever the
+ * primary key is, and whose column {@code times} counts how often a job has updated the row.
+ *
+ * @param items the foreign key from {@code items.ordered} to {@code orders.n}
+ * @param follows the foreign key from {@code orders.follows} to another order
+ */
+record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, boolean hasIndexes, Quirk quirk) {
+    static final List<String> TABLES = List.of("shops", "orders", "items", "old_orders");
+
+    /** The columns of {@code orders} that an {@code INSERT} can set. */
+    static final String COLUMNS =
+            "id, day, stage, code, n, tenant, customer, shop, follows, created, total, state, mail, times";
+
+    enum Key {
+        ID(", primary key (id), unique (n)"),
+        DAY_AND_ID(", primary key (day, id), unique (n)"),
+        /** As partitioning by a state demands. The application updates {@code stage}. */
+        STAGE_AND_ID(", primary key (stage, id), unique (n)"),
+        CODE(", primary key (code), unique (n)"),
+        ONLY_UNIQUE(", unique (n)"),
+        NONE("");
+
+        private final String definition;
+
+        Key(String definition) {
+            this.definition = definition;
+        }
+    }
+
+    enum ForeignKey {
+        NONE(""),
+        CASCADE(" on delete cascade"),
+        SET_NULL(" on delete set null"),
+        RESTRICT("");
+
+        private final String rule;
+
+        ForeignKey(String rule) {
+            this.rule = rule;
+        }
+
+        private String from(String column) {
+            return this == NONE ? "" : ", foreign key (" + column + ") references orders (n)" + rule;
+        }
+    }
+
+    /** A property of the tables that a job cannot see in its statement. */
+    enum Quirk {
+        NONE,
+        /** Row level security shows each role its own orders. */
+        TENANTS_BY_ROLE,
+        /** Row level security shows one role the orders of the tenant in the setting {@code app.tenant}. */
+        TENANTS_BY_SETTING,
+        /** A {@code BEFORE DELETE} trigger silently keeps the orders of one customer. */
+        TRIGGER_KEEPS_ROWS,
+        /** A policy lets the job read the orders of one customer, but not delete them. */
+        POLICY_KEEPS_ROWS,
+        /** {@code doubled} is generated in {@code orders}, and an ordinary column in {@code old_orders}. */
+        GENERATED_COLUMN,
+        /** Some mail addresses do not fit into {@code old_orders}, and MySQL's strict mode is off. */
+        NARROW_ARCHIVE
+    }
+
+    static Schema generate(ServerKind server, Dice dice) {
+        List<Quirk> quirks = server == ServerKind.POSTGRESQL
+                ? List.of(Quirk.values())
+                : List.of(Quirk.GENERATED_COLUMN, Quirk.NARROW_ARCHIVE);
+        Quirk quirk = dice.oneIn(server == ServerKind.POSTGRESQL ? 4 : 10) ? dice.pick(quirks) : Quirk.NONE;
+        Key key = dice.oneIn(5) ? Key.ID : dice.pick(List.of(Key.values()));
+        boolean hasForeignKeys = quirk == Quirk.NONE && key != Key.NONE && !dice.oneIn(3);
+        ForeignKey items = hasForeignKeys && !dice.oneIn(4) ? dice.pick(List.of(ForeignKey.values())) : ForeignKey.NONE;
+        ForeignKey follows = hasForeignKeys && dice.oneIn(2)
+                ? dice.pick(List.of(ForeignKey.CASCADE, ForeignKey.SET_NULL))
+                : ForeignKey.NONE;
+        return new Schema(server, key, items, follows, !dice.oneIn(3), quirk);
+    }
+
+    boolean isPostgres() {
+        return server == ServerKind.POSTGRESQL;
+    }
+
+    boolean hasTenants() {
+        return quirk == Quirk.TENANTS_BY_ROLE || quirk == Quirk.TENANTS_BY_SETTING;
+    }
+
+    /** {@code --children-first} refuses a table that refers to itself. */
+    boolean allowsChildrenFirst() {
+        return (items == ForeignKey.CASCADE || items == ForeignKey.RESTRICT) && follows == ForeignKey.NONE;
+    }
+
+    boolean keepsRows() {
+        return quirk == Quirk.TRIGGER_KEEPS_ROWS || quirk == Quirk.POLICY_KEEPS_ROWS;
+    }
+
+    /** The statements that create the tables in an empty database. */
+    List<String> definitions() {
+        String columns =
+                "id int not null, day date not null, stage varchar(9) not null, code varchar(250) not null, n int not null,"
+                        + " tenant varchar(20), customer int, shop int, follows int, created date, total int,"
+                        + " state varchar(9), mail varchar(%d), times int not null, doubled int";
+        String generated = quirk == Quirk.GENERATED_COLUMN ? " generated always as (total * 2) stored" : "";
+        List<String> statements = new ArrayList<>(List.of(
+                "create table shops (id int primary key, region int, quota int)",
+                "create table orders (" + columns.formatted(20) + generated + key.definition + follows.from("follows")
+                        + ")",
+                "create table items (id int primary key, ordered int, note varchar(9)" + items.from("ordered") + ")",
+                "create table old_orders (" + columns.formatted(quirk == Quirk.NARROW_ARCHIVE ? 2 : 20) + ")",
+                "create view customers as select customer, count(*) as placed from orders group by customer",
+                function("count_items", "select count(*) from items where ordered = wanted"),
+                function("count_orders", "select count(*) from orders where customer = wanted")));
+        if (hasIndexes) {
+            statements.add("create index by_created on orders (created)");
+            statements.add("create index by_state on orders (state, total)");
+        }
+        statements.addAll(quirkDefinitions());
+        return statements;
+    }
+
+    private String function(String name, String query) {
+        return "create function " + name + "(wanted int) returns bigint "
+                + (isPostgres() ? "language sql stable as '" + query + "'" : "reads sql data return (" + query + ")");
+    }
+
+    private List<String> quirkDefinitions() {
+        String enable = "alter table orders enable row level security";
+        return switch (quirk) {
+            case NONE, GENERATED_COLUMN, NARROW_ARCHIVE -> List.of();
+            case TENANTS_BY_ROLE -> List.of(enable, "create policy own on orders using (tenant = current_user)");
+            case TENANTS_BY_SETTING ->
+                List.of(enable, "create policy own on orders using (tenant = current_setting('app.tenant'))");
+            case TRIGGER_KEEPS_ROWS ->
+                List.of(
+                        "create function keep() returns trigger language plpgsql as"
+                                + " 'begin if old.customer = 1 then return null; end if; return old; end'",
+                        "create trigger keep before delete on orders for each row execute function keep()");
+            case POLICY_KEEPS_ROWS ->
+                List.of(
+                        enable,
+                        "create policy reading on orders for select using (true)",
+                        "create policy updating on orders for update using (true)",
+                        "create policy deleting on orders for delete using (customer is distinct from 1)");
+        };
+    }
+}

@@ -153,7 +153,7 @@ final class CostCheck {
         }
         if (plain != null && (plain.is(0, "DELETE") || plain.is(0, "UPDATE"))) {
             Query whole = new Query(plain, 0);
-            if (!TargetRows.withAntiJoins(whole).equals(whole)) {
+            if (!AntiJoins.ofNotIn(whole).equals(whole)) {
                 return "freno avoids that if the job is given as a plain statement: " + plain;
             }
         }

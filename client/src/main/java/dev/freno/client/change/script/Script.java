@@ -41,19 +41,24 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
      * @throws SQLException if the database refuses a statement as it is
      */
     public static Script check(Task input, Sessions sessions) throws SQLException {
+        return check(input, false, sessions);
+    }
+
+    /** The same for jobs that may have the option {@code --children-first}. */
+    public static Script check(Task input, boolean childrenFirst, Sessions sessions) throws SQLException {
         try {
-            return new ScriptPlanner(sessions).plan(input);
+            return new ScriptPlanner(sessions, childrenFirst).plan(input);
         } catch (Refusal refusal) {
-            throw withCheckedAdvice(refusal, sessions);
+            throw withCheckedAdvice(refusal, childrenFirst, sessions);
         }
     }
 
-    private static Refusal withCheckedAdvice(Refusal refusal, Sessions sessions) throws SQLException {
+    private static Refusal withCheckedAdvice(Refusal refusal, boolean childrenFirst, Sessions sessions) throws SQLException {
         Set<String> causes = new LinkedHashSet<>(List.of(String.valueOf(refusal.getMessage())));
         List<String> advice = refusal.advice();
         for (int round = 0; round < MOST_ROUNDS && !advice.isEmpty(); round++) {
             try {
-                new ScriptPlanner(sessions).plan(new Task.Statements(null, advice));
+                new ScriptPlanner(sessions, childrenFirst).plan(new Task.Statements(null, advice));
                 return new Refusal(String.join("\n", causes), advice);
             } catch (Refusal next) {
                 causes.add(String.valueOf(next.getMessage()));

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns one input into jobs. Its refusals have advice that is not checked yet. Used once, by one thread. */
 final class ScriptPlanner {
     private final Sessions sessions;
+    private final boolean childrenFirst;
     private final List<Job> jobs = new ArrayList<>();
     private final CopiedTables copies = new CopiedTables();
 
@@ -35,7 +36,8 @@ final class ScriptPlanner {
     /** Has the settings of the statement that is being checked. */
     private @Nullable Connection connection;
 
-    ScriptPlanner(Sessions sessions) {
+    ScriptPlanner(Sessions sessions, boolean childrenFirst) {
+this.childrenFirst = childrenFirst;
         this.sessions = sessions;
     }
 
@@ -88,7 +90,7 @@ final class ScriptPlanner {
             planJob(0, plain.size(), List.of());
             return;
         }
-        ChangePlan plan = new StatementSplitter(connection()).accept(input);
+        ChangePlan plan = new StatementSplitter(connection(), childrenFirst).accept(input);
         jobs.add(new Job(input, List.of(), "", abbreviated(plain), warnings(plan, last)));
     }
 
@@ -131,7 +133,7 @@ final class ScriptPlanner {
         apply(newSettings);
         Template first = WithQueries.inline(statements.get(start));
         Template last = WithQueries.inline(statements.get(end - 1));
-        StatementSplitter splitter = new StatementSplitter(connection());
+        StatementSplitter splitter = new StatementSplitter(connection(), childrenFirst);
         Task task = null;
         List<String> warnings = List.of();
         try {
@@ -199,7 +201,7 @@ final class ScriptPlanner {
                 : new Task.Statements(input.table(), texts(isAsGiven ? statements : changes));
         requireVariables(first, end);
         try {
-            ChangePlan plan = new StatementSplitter(connection()).accept(task);
+            ChangePlan plan = new StatementSplitter(connection(), childrenFirst).accept(task);
             Template last = changes.get(0).of(plain.get(end - 1));
             String identity = isAsGiven ? "" : String.join(";\n", texts(statements)) + "\n" + input.table();
             jobs.add(new Job(task, newSettings, identity, abbreviated(changes), warnings(plan, last)));

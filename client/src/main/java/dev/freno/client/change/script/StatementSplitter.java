@@ -34,11 +34,13 @@ final class StatementSplitter {
 
     private final Connection connection;
     private final Dialect dialect;
+    private final boolean childrenFirst;
 
     /** A task that the engine accepts, and the plan for it. */
     record Split(Task task, ChangePlan plan) {}
 
-    StatementSplitter(Connection connection) throws SQLException {
+    StatementSplitter(Connection connection, boolean childrenFirst) throws SQLException {
+this.childrenFirst = childrenFirst;
         this.connection = connection;
         this.dialect = Dialect.of(connection);
     }
@@ -61,7 +63,7 @@ final class StatementSplitter {
 
     private List<Task> splitsOfValid(Template statement) throws SQLException {
         if (statement.is(0, "DELETE") || statement.is(0, "UPDATE")) {
-            return splitsOfChange(qualifyAssignments(new Query(statement, 0)));
+            return splitsOfChange(withoutAntiJoins(qualifyAssignments(new Query(statement, 0))));
         }
         Query query = drivingQuery(statement);
         if (query == null) {
@@ -155,7 +157,7 @@ final class StatementSplitter {
         Query single = TargetRows.withoutJoin(query, targets.get(0));
         if (single != null && (query.sources.size() == 1 || query.is("DELETE") || assignsFromOwnRow(single))) {
             Query simple = single.sql.has(Set.of("SELECT"))
-                    ? TargetRows.withAntiJoins(TargetRows.withoutSelectOfOwnKeys(single, identifiers(targets.get(0))))
+                    ? AntiJoins.ofNotIn(TargetRows.withoutSelectOfOwnKeys(single, identifiers(targets.get(0))))
                     : single;
             tasks.add(TargetRows.task(simple));
         }
@@ -163,6 +165,20 @@ final class StatementSplitter {
             tasks.addAll(alongSources(query, targets));
         }
         return tasks;
+    }
+
+    /** Writes each {@code LEFT JOIN … WHERE … IS NULL} of MySQL as {@code NOT EXISTS}, which the engine can analyse. */
+    private Query withoutAntiJoins(Query query) throws SQLException {
+        Query result = query;
+        for (int i = query.sources.size() - 1; i > 0 && !query.sql.isPostgres() && query.targets().size() == 1; i--) {
+            Source source = result.sources.get(i);
+            if (source.join() == Query.Join.LEFT && !result.targets().contains(source)) {
+                Template rewritten = AntiJoins.ofLeftJoin(result, source, UniqueKey.columns(connection, dialect, source.table()));
+                // A column of the source can also be named without its alias.
+                result = rewritten != null && isValid(rewritten) ? new Query(rewritten, 0) : result;
+            }
+        }
+        return result;
     }
 
     private Set<String> identifiers(Source table) throws SQLException {
@@ -183,8 +199,12 @@ final class StatementSplitter {
         if (!sql.isPostgres() && withoutJoin.items(withoutJoin.assignments()).size() > 1) {
             return false; // without a join, MySQL lets an assignment see the values of the assignments before it
         }
+        return isValid(sql.of(sql.replace(withoutJoin.where + 1, withoutJoin.tail, "FALSE")));
+    }
+
+    private boolean isValid(Template statement) throws SQLException {
         try {
-            validate(sql.of(sql.replace(withoutJoin.where + 1, withoutJoin.tail, "FALSE")));
+            validate(statement);
             return true;
         } catch (SQLException unknownColumn) {
             throwUnlessFinal(unknownColumn);
@@ -278,7 +298,8 @@ final class StatementSplitter {
 
     /** Plans a task as the engine will. */
     ChangePlan accept(Task task) throws SQLException {
-        return ChangePlan.of(connection, dialect, task);
+        ChangePlan plan = ChangePlan.of(connection, dialect, task);
+return childrenFirst ? plan.withChildrenFirst(connection, dialect) : plan;
     }
 
     /** Lets a lost connection or a timeout pass, which say nothing about the statement. */

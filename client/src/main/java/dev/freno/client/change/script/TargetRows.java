@@ -213,33 +213,4 @@ final class TargetRows {
                 ? new Query(sql.of(sql.replace(query.where + 1, query.tail, plain.condition())), 0)
                 : query;
     }
-
-    /**
-     * Rewrites {@code x NOT IN (SELECT …)} for PostgreSQL, which would read the whole subquery in each chunk, as
-     * conditions that can use an index. Like {@code NOT IN}, they match no row if the subquery returns a NULL.
-     */
-    static Query withAntiJoins(Query query) {
-        Template sql = query.sql;
-        Template rewritten = sql;
-        List<Span> parts = sql.isPostgres() ? query.conjuncts(query.where + 1, query.tail) : List.of();
-        for (int i = parts.size() - 1; i >= 0; i--) { // from the end, so that earlier positions stay valid
-            Span part = parts.get(i);
-            int not = part.start() + 2 * sql.name(part.start()).size() - 1;
-            if (not <= part.start() || !sql.is(not, "NOT") || !sql.is(not + 1, "IN") || !sql.is(not + 3, "SELECT")) {
-                continue;
-            }
-            Query inner = new Query(sql, not + 3);
-            if (inner.end == part.end() - 1 && inner.tail == inner.end) {
-                String column = sql.text(part.start(), not);
-                String none =
-                        "NOT EXISTS (SELECT 1 FROM " + sql.text(not + 2, part.end()) + " AS freno_in (freno_value)";
-                rewritten = sql.of(rewritten.replace(
-                        part.start(),
-                        part.end(),
-                        none + " WHERE " + column + " = freno_value) AND " + none + " WHERE freno_value IS NULL) AND ("
-                                + column + " IS NOT NULL OR " + none + "))"));
-            }
-        }
-        return rewritten.equals(sql) ? query : new Query(rewritten, query.verb);
-    }
 }

@@ -2,6 +2,7 @@ package dev.freno.cli;
 
 import dev.freno.cli.change.Change;
 import dev.freno.cli.change.ChangeRun;
+import dev.freno.cli.change.ScriptFile;
 import dev.freno.cli.login.DatabaseFlags;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.login.ReplicaFlag;
@@ -28,11 +29,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Delete or update many rows in small chunks.",
         customSynopsis = {
-            "${COMMAND-FULL-NAME} --database URL --delete-from TABLE --where CONDITION [--move-to TABLE]",
-            "       ${COMMAND-FULL-NAME} --database URL --update TABLE --set ASSIGNMENTS --where CONDITION",
-            "       ${COMMAND-FULL-NAME} --database URL 'UPDATE … WHERE … AND {chunk}'"
+            "${COMMAND-FULL-NAME} --database URL 'DELETE FROM … WHERE …'",
+            "       ${COMMAND-FULL-NAME} --database URL --file SCRIPT",
+            "       ${COMMAND-FULL-NAME} --database URL --delete-from TABLE --where CONDITION [--move-to TABLE]",
+            "       ${COMMAND-FULL-NAME} --database URL --update TABLE --set ASSIGNMENTS --where CONDITION"
         },
         sortOptions = false,
+        preprocessor = CommentArguments.class,
         exitCodeList = {
             "0:all is done, or --until or --run-time has stopped it",
             "1:it failed; the message says whether anything was changed",
@@ -45,6 +48,18 @@ final class ChangeCommand extends FrenoCommand {
 
     @Mixin
     private DatabaseFlags database = new DatabaseFlags();
+
+    @Option(
+            names = "--file",
+            paramLabel = "SCRIPT",
+            description = "Run the statements of this file; - for standard input.")
+    private @Nullable String file;
+
+    @Option(
+            names = "--at-most",
+            paramLabel = "N",
+            description = "Change nothing if a statement matches more rows than this.")
+    private @Nullable Long atMost;
 
     @Option(names = "--delete-from", paramLabel = "TABLE", description = "Delete rows from this table.")
     private @Nullable String deleteFrom;
@@ -70,7 +85,7 @@ final class ChangeCommand extends FrenoCommand {
     @Option(
             names = "--table",
             paramLabel = "TABLE",
-            description = "Table to split into chunks (default: that of the last statement).")
+            description = "The table of {chunk} (default: the one that the last statement changes).")
     private @Nullable String table;
 
     @Option(
@@ -165,7 +180,7 @@ final class ChangeCommand extends FrenoCommand {
 
     @Parameters(
             paramLabel = "STATEMENT",
-            description = "SQL with {chunk} in its condition. Two statements move rows: INSERT … SELECT, then DELETE.")
+            description = "DELETE, UPDATE, INSERT … SELECT or SET, to run one after the other; - for standard input.")
     private List<String> statements = List.of();
 
     @Override
@@ -229,6 +244,9 @@ final class ChangeCommand extends FrenoCommand {
             throw new IllegalArgumentException(
                     "--max-lag: on MySQL and MariaDB, freno cannot measure less than " + LEAST_LAG.toMillis() + "ms");
         }
+        if (atMost != null && atMost < 0) {
+            throw new IllegalArgumentException("--at-most is a number of rows, and cannot be negative");
+        }
         if (maxBusy != null && !(maxBusy > 0 && maxBusy < Double.POSITIVE_INFINITY)) {
             throw new IllegalArgumentException("--max-busy must be above 0, for example 8");
         }
@@ -256,23 +274,27 @@ final class ChangeCommand extends FrenoCommand {
                 ignored,
                 maxBusy);
         return new Change(
-                task, name == null ? "" : name, guard, new Change.Pace(chunkTime, lockTimeout, limit(), gentle));
+                task,
+                name == null ? "" : name,
+                guard,
+                new Change.Pace(chunkTime, lockTimeout, limit(), gentle),
+                atMost);
     }
 
     private Task task() {
         if (deleteFrom == null && update == null) {
-            if (statements.isEmpty()) {
-                throw new IllegalArgumentException("say what to do: --delete-from TABLE --where CONDITION,"
-                        + " --update TABLE --set ASSIGNMENTS --where CONDITION, or a statement with {chunk}");
+            if (statements.isEmpty() && file == null) {
+                throw new IllegalArgumentException(
+                        "say what to do: a statement such as \"DELETE FROM … WHERE …\", or" + " --file SCRIPT");
             }
             if (where != null || set != null || moveTo != null) {
                 throw new IllegalArgumentException(
                         "--where, --set and --move-to are only for --delete-from and --update");
             }
-            return new Task.Statements(table, statements);
+            return new Task.Statements(table, script());
         }
         String changed = deleteFrom == null ? update : deleteFrom;
-        if (!statements.isEmpty() || table != null || (deleteFrom != null && update != null)) {
+        if (!statements.isEmpty() || file != null || table != null || (deleteFrom != null && update != null)) {
             throw new IllegalArgumentException(
                     "use one of --delete-from, --update and a statement; --table is only for that");
         }
@@ -293,6 +315,22 @@ final class ChangeCommand extends FrenoCommand {
                             : "--move-to is only for --delete-from");
         }
         return new Task.Update(String.valueOf(update), set, where);
+    }
+
+    private List<String> script() {
+        boolean readsInput = statements.contains(ScriptFile.STANDARD_INPUT);
+        if ((file != null && !statements.isEmpty()) || (readsInput && statements.size() > 1)) {
+            throw new IllegalArgumentException("give either one script, with --file or -, or statements as arguments");
+        }
+        if (file != null || readsInput) {
+            return List.of(ScriptFile.read(file == null ? ScriptFile.STANDARD_INPUT : file, System.in));
+        }
+        for (String statement : statements) {
+            if (statement.matches("\\S+\\.sql")) {
+                throw new IllegalArgumentException("to run the script " + statement + ", write --file before it");
+            }
+        }
+        return statements;
     }
 
     /** How long ago the command was typed. The start of a process is only known to the second. */

@@ -20,6 +20,10 @@ class ChangeCommandTest {
                 "--delete-from orders --where old --set a=1 | --set is only for --update",
                 "--delete-from orders --update orders --where old | use one of --delete-from, --update and a statement",
                 "--where old | say what to do",
+                "--file no-such.sql | there is no file no-such.sql",
+                "--file a.sql DELETE | either one script",
+                "purge.sql | write --file before it",
+                "--at-most -1 DELETE | cannot be negative",
             })
     void change_withPartsOfAForm_saysWhatIsMissing(String options, String message) {
         String[] arguments = ("change --database mysql://job@127.0.0.1:1/shop " + options).split(" ");

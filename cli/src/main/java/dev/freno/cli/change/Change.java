@@ -14,24 +14,41 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a job is to do, and how.
+ * The arguments of {@code freno change}, or one job that follows from them.
  *
  * <p>Immutable.
  *
- * @param task what becomes of which rows
- * @param name under which the database remembers how far the job is; empty for one that follows from the task
- * @param guard who says whether it may write
- * @param pace how long chunks, waits for locks, and the whole job may take
+ * @param task the options or the statements
+ * @param name of the job's checkpoint; empty for a name that is made from the task
+ * @param guard decides when the job may write
+ * @param pace how long chunks, waits for locks, and the whole run may take
+ * @param mostRows how many rows each statement may match; null for any number
  */
-public record Change(Task task, String name, Guard guard, Pace pace) {
+public record Change(
+        Task task,
+        String name,
+        Guard guard,
+        Pace pace,
+        @Nullable Long mostRows) {
     private static final int NAME_DIGITS = 12;
+    private static final int LONGEST_PREFIX = 100;
 
-    /** The table that a statement begins with. It only gives the job its name, which must stay the same. */
+    /** The table that a statement begins with. It is part of the job's name, so this pattern must not change. */
     private static final Pattern TABLE = Pattern.compile(
             "(?is)\\s*(?:DELETE(?:\\s+(?:LOW_PRIORITY|QUICK|IGNORE))*+\\s+FROM"
                     + "|UPDATE(?:\\s+(?:LOW_PRIORITY|IGNORE)(?=\\s))*+)(?:\\s+ONLY(?=[\\s(]))?+\\s+((?:`[^`]*`|\"[^\"]*\"|[^\\s(`\"])+).*");
 
-    /** As the user writes it; empty if there is only a statement in which nobody finds it. */
+    /** A change without {@code --at-most}. */
+    public Change(Task task, String name, Guard guard, Pace pace) {
+        this(task, name, guard, pace, null);
+    }
+
+    /** One job of this command. */
+    Change with(Task job) {
+        return new Change(job, name, guard, pace, mostRows);
+    }
+
+    /** The job's table as the user wrote it; empty if a statement does not begin with it. */
     String table() {
         return switch (task) {
             case Task.Delete delete -> delete.table();
@@ -43,7 +60,7 @@ public record Change(Task task, String name, Guard guard, Pace pace) {
         };
     }
 
-    /** What becomes of the rows. */
+    /** The verb for the changed rows in messages. */
     String verb() {
         return switch (task) {
             case Task.Delete delete -> delete.archive() == null ? "deleted" : "moved";
@@ -52,28 +69,43 @@ public record Change(Task task, String name, Guard guard, Pace pace) {
     }
 
     /**
-     * The name of the job, which is the same for the same work, and another one for any other.
+     * The name of the checkpoint for options, or for statements with {@code {chunk}}. It must not change between
+     * releases, since a stopped job is found by it.
      *
      * @param schema where PostgreSQL looks for the table first; empty for other databases
      */
     String name(String schema) {
-        if (!name.isEmpty()) {
-            return name;
+        return name.isEmpty()
+                ? "freno change " + digest(schema + "\n" + table() + "\n" + String.join("\n", task.text()))
+                : name;
+    }
+
+    /**
+     * The name of the checkpoint for one job of a script.
+     *
+     * @param identity as in {@link dev.freno.client.change.script.Script.Job}
+     */
+    String name(String schema, String identity) {
+        if (identity.isEmpty()) {
+            return name(schema);
         }
+        String prefix = name.isEmpty() ? "freno change" : name.substring(0, Math.min(name.length(), LONGEST_PREFIX));
+        return prefix + " " + digest(schema + "\n" + name + "\n" + identity);
+    }
+
+    private static String digest(String text) {
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256")
-                    .digest((schema + "\n" + table() + "\n" + String.join("\n", task.text()))
-                            .getBytes(StandardCharsets.UTF_8));
-            return "freno change " + HexFormat.of().formatHex(digest).substring(0, NAME_DIGITS);
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest).substring(0, NAME_DIGITS);
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible);
         }
     }
 
     /**
-     * Who says whether the job may write.
+     * Decides when the job may write.
      *
-     * @param service the address of a freno; null for a node in this process, to which the rest is about
+     * @param service the URL of a freno service; null for a node in this process, which watches the replicas
      * @param store of the service
      * @param app the name with which the service is asked
      * @param maxLag how many seconds a replica may be behind
@@ -94,9 +126,9 @@ public record Change(Task task, String name, Guard guard, Pace pace) {
             implements WatchOptions {}
 
     /**
-     * How long things may take.
+     * The time limits of a run.
      *
-     * @param chunk how long a chunk should
+     * @param chunk how long a chunk should take
      * @param lock how long a statement waits for a lock
      * @param limit how long the job may run; null for as long as it takes
      * @param isGentle whether it rests after each chunk for as long as a chunk takes

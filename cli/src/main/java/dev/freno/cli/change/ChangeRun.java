@@ -10,7 +10,6 @@ import dev.freno.client.NotPermittedException;
 import dev.freno.client.ThrottleListener;
 import dev.freno.client.change.ChangeJob;
 import dev.freno.client.change.Step.AfterStop;
-import dev.freno.client.change.sql.Sessions;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
 import java.io.IOException;
@@ -191,11 +190,11 @@ public final class ChangeRun {
         return database.url().kind() == DatabaseUrl.Kind.POSTGRESQL;
     }
 
-    private ChangeJob newJob(Change work, Sessions sessions, @Nullable String name) {
+    private ChangeJob newJob(JobList.Job job) {
         return new ChangeJob(
-                work.task(),
-                new ChangeJob.Options(name, typedNanos, change.pace().chunk()),
-                sessions,
+                job.work().task(),
+                new ChangeJob.Options(job.name(), typedNanos, change.pace().chunk()),
+                job.sessions(),
                 view::say);
     }
 
@@ -216,15 +215,18 @@ public final class ChangeRun {
     private void runJobs(RunContext run) throws SQLException, IOException {
         List<ChangeJob> jobs = new ArrayList<>();
         List<ChangeLoop> loops = new ArrayList<>();
+        JobList list;
         try {
             String schema = currentSchema();
-            for (Change work : List.of(change)) {
-                try (ChangeJob job = newJob(work, run.sessions(), work.name(schema))) {
+            list = JobList.check(change, run, output.command());
+            while (list.hasNext()) {
+                JobList.Job next = list.next(schema);
+                try (ChangeJob job = newJob(next)) {
                     jobs.add(job);
-                    loops.add(new ChangeLoop(work, job, run));
+                    loops.add(new ChangeLoop(next.work(), job, run));
                     keptRows = loops.getLast().run();
                     if (keptRows > 0) {
-                        throw endWithKeptRows(work.table(), jobs);
+                        throw endWithKeptRows(next.work().table(), list, jobs);
                     }
                 }
             }
@@ -246,6 +248,7 @@ public final class ChangeRun {
         run.sessions().canceller().jobIsOver();
         view.endFinished();
         isFinished = true;
+        list.end();
         for (ChangeJob job : jobs) {
             job.report();
         }
@@ -255,14 +258,18 @@ public final class ChangeRun {
      * A purge that has kept rows starts anew the next night. Other work stays finished, because a scheduler that retries
      * after exit status 1 would otherwise update or insert all other rows a second time.
      */
-    private IOException endWithKeptRows(String table, List<ChangeJob> jobs) throws SQLException {
-        String statement = jobs.getLast().keptRowsStatement();
+    private IOException endWithKeptRows(String table, JobList list, List<ChangeJob> jobs) throws SQLException {
+        String statement = list.withSettings(jobs.getLast().keptRowsStatement());
+        if (list.hasNext()) {
+            view.say("The remaining statements of the script were not run.");
+        }
         boolean startsAnew = view.onlyRemovesRows();
         view.endStopped(
                 startsAnew
                         ? "The same command would start a new job."
                         : "The same command changes no row again: give it another --name for a new job.");
         if (startsAnew) {
+            list.end();
             for (ChangeJob job : jobs) {
                 job.report();
             }
@@ -294,10 +301,12 @@ public final class ChangeRun {
     private void tryJobs(RunContext run) throws SQLException {
         try {
             RowTotals rows = RowTotals.NONE;
-            for (Change work : List.of(change)) {
+            JobList list = JobList.check(change, run, output.command());
+            while (list.hasNext()) {
+                JobList.Job next = list.next(null);
                 stop.interruptibly(() -> run.throttler().awaitPermission(Duration.ZERO));
-                try (ChangeJob job = newJob(work, run.sessions(), null)) {
-                    rows = rows.plus(new ChangeTrial(work, job, run).run());
+                try (ChangeJob job = newJob(next)) {
+                    rows = rows.plus(new ChangeTrial(next.work(), job, run).run());
                     tried = rows;
                 }
             }

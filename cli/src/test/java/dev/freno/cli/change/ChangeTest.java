@@ -16,8 +16,21 @@ class ChangeTest {
         assertThat(name(new Task.Delete("orders", "a = 1", null))).isEqualTo("freno change 4b0bba2460aa");
     }
 
+    @Test
+    void name_ofAJobOfAScript_dependsOnTheScriptAndOnTheGivenName() {
+        Change change = change(new Task.Statements(null, List.of("DELETE FROM t WHERE a = @a")), "nightly");
+        assertThat(change.name("", "")).isEqualTo("nightly");
+        assertThat(change.name("", "SET @a = 1"))
+                .startsWith("nightly ")
+                .isNotIn(change.name("", "SET @a = 2"), change.name("other", "SET @a = 1"));
+    }
+
     private static String name(Task task) {
+        return change(task, "").name("");
+    }
+
+    private static Change change(Task task, String name) {
         Change.Guard guard = new Change.Guard(null, "", "", Duration.ZERO, List.of(), false, List.of(), null);
-        return new Change(task, "", guard, new Change.Pace(Duration.ZERO, Duration.ZERO, null, false)).name("");
+        return new Change(task, name, guard, new Change.Pace(Duration.ZERO, Duration.ZERO, null, false));
     }
 }

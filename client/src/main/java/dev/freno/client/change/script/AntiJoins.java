@@ -21,7 +21,9 @@ final class AntiJoins {
      */
     static @Nullable Template ofLeftJoin(Query query, Source source, List<String> key) {
         Template sql = query.sql;
-        if (!sql.is(source.end(), "ON") || query.sources.stream().anyMatch(other -> other.join() == Query.Join.OTHER || sql.is(other.end(), "USING"))) {
+        if (!sql.is(source.end(), "ON")
+                || query.sources.stream()
+                        .anyMatch(other -> other.join() == Query.Join.OTHER || sql.is(other.end(), "USING"))) {
             return null;
         }
         List<String> neverNull = new ArrayList<>(key.stream().map(sql::unquoted).toList());
@@ -36,7 +38,9 @@ final class AntiJoins {
                     && neverNull.stream().anyMatch(column -> query.isColumn(name, source, column));
             boolean isUsedElsewhere = IntStream.range(0, sql.tokens.size())
                     .filter(i -> i != part.start() && (i < source.start() || i >= source.conditionEnd()))
-                    .anyMatch(i -> sql.is(i + 1, ".") && !sql.name(i).isEmpty() && query.isQualifier(sql.name(i).get(0), source));
+                    .anyMatch(i -> sql.is(i + 1, ".")
+                            && !sql.name(i).isEmpty()
+                            && query.isQualifier(sql.name(i).get(0), source));
             if (demandsNoRow && !isUsedElsewhere) {
                 String absence = "NOT EXISTS (SELECT 1 FROM " + sql.text(source.start(), source.end()) + " WHERE "
                         + sql.text(source.end() + 1, source.conditionEnd()) + ")";

@@ -53,7 +53,8 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
         }
     }
 
-    private static Refusal withCheckedAdvice(Refusal refusal, boolean childrenFirst, Sessions sessions) throws SQLException {
+    private static Refusal withCheckedAdvice(Refusal refusal, boolean childrenFirst, Sessions sessions)
+            throws SQLException {
         Set<String> causes = new LinkedHashSet<>(List.of(String.valueOf(refusal.getMessage())));
         List<String> advice = refusal.advice();
         for (int round = 0; round < MOST_ROUNDS && !advice.isEmpty(); round++) {

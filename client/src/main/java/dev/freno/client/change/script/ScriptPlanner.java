@@ -37,7 +37,7 @@ final class ScriptPlanner {
     private @Nullable Connection connection;
 
     ScriptPlanner(Sessions sessions, boolean childrenFirst) {
-this.childrenFirst = childrenFirst;
+        this.childrenFirst = childrenFirst;
         this.sessions = sessions;
     }
 

@@ -41,7 +41,7 @@ public final class ScriptRun {
      *
      * @param name of the job, under which the values of its variables are saved; null for a dry run
      * @return the sessions for the job
-     * @throws IllegalStateException if too many rows match. Before the first job, the rows of all jobs are counted
+     * @throws IllegalArgumentException if too many rows match. Before the first job, the rows of all jobs are counted
      */
     public Sessions begin(@Nullable String name, Sessions sessions) throws SQLException {
         Job job = script.jobs().get(begun);
@@ -88,7 +88,7 @@ public final class ScriptRun {
                     ? later
                     : later.evaluate(sessions, job.settings(), null).settings();
             if (RowLimit.isExceeded(job.task(), later.applyTo(sessions), limit)) {
-                throw new IllegalStateException(String.format(
+                throw new IllegalArgumentException(String.format(
                         Locale.ROOT,
                         "more rows match than --at-most %,d allows, so %s:\n  %s",
                         limit,
@@ -96,6 +96,11 @@ public final class ScriptRun {
                         job.sql()));
             }
         }
+    }
+
+    /** Statements, each with its semicolon, that give another script the settings of the current job. */
+    public String settingsAsScript() {
+        return settings.asScript();
     }
 
     /** Forgets the values of the variables, so that the next run computes new ones. */

@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -250,6 +251,10 @@ final class SessionSettings {
                 .filter(statement -> statement.is(0, "USE"))
                 .forEach(use -> all.add(new Setting(use.toString(), false)));
         return new SessionSettings(all, isPostgres).applyTo(sessions).open();
+    }
+
+    String asScript() {
+        return settings.stream().map(setting -> setting.sql() + "; ").collect(Collectors.joining());
     }
 
     /** Sessions in which these settings hold for each statement. */

@@ -40,7 +40,7 @@ final class StatementSplitter {
     record Split(Task task, ChangePlan plan) {}
 
     StatementSplitter(Connection connection, boolean childrenFirst) throws SQLException {
-this.childrenFirst = childrenFirst;
+        this.childrenFirst = childrenFirst;
         this.connection = connection;
         this.dialect = Dialect.of(connection);
     }
@@ -170,10 +170,13 @@ this.childrenFirst = childrenFirst;
     /** Writes each {@code LEFT JOIN … WHERE … IS NULL} of MySQL as {@code NOT EXISTS}, which the engine can analyse. */
     private Query withoutAntiJoins(Query query) throws SQLException {
         Query result = query;
-        for (int i = query.sources.size() - 1; i > 0 && !query.sql.isPostgres() && query.targets().size() == 1; i--) {
+        for (int i = query.sources.size() - 1;
+                i > 0 && !query.sql.isPostgres() && query.targets().size() == 1;
+                i--) {
             Source source = result.sources.get(i);
             if (source.join() == Query.Join.LEFT && !result.targets().contains(source)) {
-                Template rewritten = AntiJoins.ofLeftJoin(result, source, UniqueKey.columns(connection, dialect, source.table()));
+                Template rewritten =
+                        AntiJoins.ofLeftJoin(result, source, UniqueKey.columns(connection, dialect, source.table()));
                 // A column of the source can also be named without its alias.
                 result = rewritten != null && isValid(rewritten) ? new Query(rewritten, 0) : result;
             }
@@ -299,7 +302,7 @@ this.childrenFirst = childrenFirst;
     /** Plans a task as the engine will. */
     ChangePlan accept(Task task) throws SQLException {
         ChangePlan plan = ChangePlan.of(connection, dialect, task);
-return childrenFirst ? plan.withChildrenFirst(connection, dialect) : plan;
+        return childrenFirst ? plan.withChildrenFirst(connection, dialect) : plan;
     }
 
     /** Lets a lost connection or a timeout pass, which say nothing about the statement. */

@@ -2,7 +2,7 @@ package dev.freno.client.change.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.client.change.ChangeJob;
@@ -316,7 +316,7 @@ abstract class ScriptContract {
     @Test
     void atMost_whenALaterStatementMatchesMore_changesNothing() throws SQLException {
         Task script = pasted("DELETE FROM orders WHERE id <= 10; DELETE FROM items WHERE id <= 100");
-        assertThatIllegalStateException()
+        assertThatIllegalArgumentException()
                 .isThrownBy(() -> run(script, 99L, Integer.MAX_VALUE))
                 .withMessageContainingAll("--at-most 99", "nothing was changed", "DELETE FROM items");
         assertThat(count("orders")).isEqualTo(200);
@@ -328,7 +328,7 @@ abstract class ScriptContract {
     void atMost_whenAnEarlierStatementMakesMoreRowsMatch_stopsBeforeThem() throws SQLException {
         Task script = pasted("DELETE FROM orders WHERE id <= 100;"
                 + " DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders)");
-        assertThatIllegalStateException()
+        assertThatIllegalArgumentException()
                 .isThrownBy(() -> run(script, 100L, Integer.MAX_VALUE))
                 .withMessageContaining("stops before this statement");
         assertThat(count("items")).isEqualTo(300);

@@ -1,0 +1,95 @@
+package dev.freno.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.LabCluster;
+import dev.freno.lab.SharedLab;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pasted SQL as the command takes it. The client's ScriptContract has the kinds of statements. */
+@ExtendWith(LogsOnFailure.class)
+class ChangeScriptIT {
+    private final LabCluster lab = SharedLab.reset();
+    private final DatabaseServer server = lab.primary();
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void fill() {
+        server.execute(
+                "create or replace database script_it",
+                "create table script_it.t (id int primary key, n int not null, note varchar(9))",
+                "insert into script_it.t select seq, 0, '' from script_it.seq_1_to_500");
+    }
+
+    @AfterEach
+    void clear() {
+        server.execute("drop database script_it");
+    }
+
+    /** @param launcher words before the command, such as a shell that redirects its input */
+    private FrenoProcess change(List<String> launcher, String... work) {
+        List<String> prefix =
+                new ArrayList<>(List.of("env", "MYSQL_PWD=" + lab.rootUser().password()));
+        prefix.addAll(launcher);
+        List<String> arguments = new ArrayList<>(List.of(
+                "change",
+                "--database",
+                "mysql://" + lab.rootUser().name() + "@" + server.address() + "/script_it",
+                "--ignore-replicas"));
+        arguments.addAll(List.of(work));
+        return FrenoProcess.start(prefix, directory, arguments.toArray(String[]::new));
+    }
+
+    @Test
+    void script_afterItsLastStatementFailedAndWasCorrected_repeatsNoOtherOne() throws Exception {
+        String script = "\uFEFF-- counts\r\nSET @step = 2;\r\nUPDATE t SET n = n + @step WHERE true;\r\n"
+                + "UPDATE t SET note = '%s' WHERE id <= 100;\r\n";
+        Path file = Files.writeString(directory.resolve("fill.sql"), script.formatted("far too long"));
+        try (FrenoProcess job = change(List.of(), "--file", file.toString())) {
+            assertThat(job.awaitExit()).as(job.out()).isOne();
+            assertThat(job.out()).contains("Job 2 of 2: UPDATE t SET note");
+        }
+        Files.writeString(file, script.formatted("short"));
+        try (FrenoProcess job = change(List.of("sh", "-c", "exec \"$@\" < \"$0\"", file.toString()), "-")) {
+            assertThat(job.awaitExit()).as(job.err()).isZero();
+        }
+        assertThat(server.queryLong("select count(*) from script_it.t where n = 2"))
+                .isEqualTo(500);
+        assertThat(server.queryLong("select count(*) from script_it.t where note = 'short'"))
+                .isEqualTo(100);
+    }
+
+    @Test
+    void refusal_printsACommandThatAShellCanRun() throws Exception {
+        String command;
+        try (FrenoProcess job = change(
+                List.of(),
+                "--at-most",
+                "400",
+                "-- a loop\nDELETE FROM `t` WHERE id > 100 AND note <> '$x' LIMIT 10;")) {
+            assertThat(job.awaitExit()).as(job.err()).isOne();
+            assertThat(job.err()).contains("body of a loop", "Nothing was changed");
+            command = job.err().strip().lines().toList().getLast();
+        }
+        assertThat(command).contains(" change --database ", "--at-most 400");
+        // The launcher of the tests stands for the name of the program.
+        String printed = command.substring(command.indexOf(" change --database "));
+        try (FrenoProcess job = FrenoProcess.start(
+                List.of("env", "MYSQL_PWD=" + lab.rootUser().password(), "sh", "-c", "exec \"$@\"" + printed, "sh"),
+                directory)) {
+            assertThat(job.awaitExit()).as(job.err()).isZero();
+        }
+        assertThat(server.queryLong("select count(*) from script_it.t")).isEqualTo(100);
+    }
+}

@@ -94,11 +94,11 @@ final class DryRun {
             if (isAlongKey && first.about() > SMALL_TABLE) {
                 warnings.addAll(transactions.read(Purpose.CHANGE, open -> explain(open, first)));
             }
-            tryChunks(chunker, writer, first);
+            Position tried = tryChunks(chunker, writer, first);
             if (tables.stream().allMatch(count -> count.rows() == 0)
                     && isAlongKey
                     && key.isWholeNumber()
-                    && rows < first.about()) {
+                    && !tried.finished()) {
                 tryChunks(chunker, writer, transactions.read(Purpose.CHANGE, open -> middle(open, first)));
             }
         }
@@ -124,12 +124,11 @@ final class DryRun {
         return first.between(begin.add(end).shiftRight(1).toString(), first.end());
     }
 
-    private void tryChunks(Chunker chunker, ChunkWriter writer, Position before) throws SQLException {
+    private Position tryChunks(Chunker chunker, ChunkWriter writer, Position before) throws SQLException {
         long worked = workedNanos;
         Position next = tryChunk(chunker, writer, before, FIRST_ROWS);
-        if (workedNanos - worked < QUICK_NANOS && !next.finished()) {
-            tryChunk(chunker, writer, next, MORE_ROWS);
-        }
+        boolean wasQuick = workedNanos - worked < QUICK_NANOS;
+        return wasQuick && !next.finished() ? tryChunk(chunker, writer, next, MORE_ROWS) : next;
     }
 
     private Position tryChunk(Chunker chunker, ChunkWriter writer, Position before, int size) throws SQLException {

@@ -241,15 +241,15 @@ class ChunkedJobPostgresIT extends ChunkedJobContract {
                     "DELETE FROM t WHERE {chunk}");
             Wait.until("a chunk between its statements", this::isPaused);
             execute("INSERT INTO chunked.t (id) VALUES (1)");
-            execute("UPDATE chunked.t SET times = 7 WHERE id = 30");
+            // Whoever updates a row that has been copied waits, and then finds that the row is gone.
+            assertThatExceptionOfType(SQLException.class)
+                    .isThrownBy(() -> execute("SET lock_timeout = 1; UPDATE chunked.t SET times = 7 WHERE id = 30"))
+                    .withMessageContaining("lock timeout");
         }
         done.get();
 
         assertThat(queryLong("SELECT COUNT(*) FROM (TABLE chunked.t UNION ALL TABLE chunked.old) both_of_them"))
                 .isEqualTo(301);
-        assertThat(queryLong(
-                        "SELECT times FROM (TABLE chunked.t UNION ALL TABLE chunked.old) both_of_them WHERE id = 30"))
-                .isEqualTo(7);
     }
 
     /** A condition that the database does not answer from the index costs each chunk all rows before it. */

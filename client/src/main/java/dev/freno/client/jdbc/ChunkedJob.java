@@ -14,16 +14,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A big {@code UPDATE}, {@code DELETE} or copy within a MySQL, MariaDB or PostgreSQL server, done in chunks along a
- * table's primary key:
+ * A large {@code UPDATE}, {@code DELETE} or copy within a MySQL, MariaDB or PostgreSQL server, done in small
+ * transactions:
  *
  * <pre>{@code
  * ChunkedJob.on("orders", dataSource::getConnection, freno.throttler("archiver", "mysql/main1"))
  *         .run("DELETE FROM orders WHERE created < '2020-01-01' AND {chunk}");
  * }</pre>
  *
- * <p>It asks freno before each chunk, outside of transactions, and fits the size of the chunks to a time. Rows that are
- * added behind the last one while it runs are not its business.
+ * <p>The job asks freno before each chunk, outside of transactions, and adapts the size of the chunks to a time. Rows
+ * that are added or begin to match while the job runs may be left out.
  *
  * <p>Immutable and thread-safe.
  */
@@ -55,7 +55,7 @@ public final class ChunkedJob {
     }
 
     /**
-     * Walks along this table.
+     * Creates a job that splits this table into chunks.
      *
      * @param table its name, as {@code schema.table} if the connections are to another schema. It can be quoted as in a
      *     statement, and must be if it contains a dot. The table needs a primary key, of one column or several
@@ -65,12 +65,11 @@ public final class ChunkedJob {
     }
 
     /**
-     * Remembers how far the job is, in the table {@code freno_jobs} beside the data and in the transaction of each
-     * chunk: after an abort it goes on where it was, no chunk is done twice, and none is left out, even if it runs
-     * twice at the same time.
+     * Keeps a checkpoint in the table {@code freno_jobs}, in the transaction of each chunk. The job then resumes after an
+     * abort, and does each chunk exactly once, even if two processes run it at the same time.
      *
-     * <p>What was finished under a name is not done again: {@link #run} then reports no chunk. A job that comes back
-     * each night needs a name with the date, or none.
+     * <p>A job that has finished under a name is not done again: {@link #run} then reports no chunk. A job that runs
+     * each night needs a name with the date, or no name.
      *
      * @param other up to 128 characters
      */
@@ -79,8 +78,8 @@ public final class ChunkedJob {
     }
 
     /**
-     * How long a chunk should take; 50 ms if nothing else is said. Replicas are behind by as much, and a slow one by
-     * many times that.
+     * Sets how long a chunk should take; the default is 50 ms. Each chunk delays the replicas by about that time, and a
+     * slow replica by a multiple of it.
      */
     public ChunkedJob withChunkTime(Duration other) {
         if (other.isNegative() || other.isZero()) {
@@ -89,16 +88,16 @@ public final class ChunkedJob {
         return new ChunkedJob(table, connections, throttler, name, other, listener);
     }
 
-    /** Is told after each chunk how far the job is; without one, the log has it every half minute. */
+    /** Reports the progress to a listener after each chunk. Without a listener, it is logged every 30 seconds. */
     public ChunkedJob withListener(Consumer<Progress> other) {
         return new ChunkedJob(table, connections, throttler, name, chunkTime, other);
     }
 
     /**
-     * Does it, and returns when all is done. Deadlocks, lost connections and the like are tried again.
+     * Runs the job, and returns when it is finished. A chunk is retried after a deadlock or a lost connection.
      *
-     * <p>Afterwards, the table is as if the one plain statement had run without {@code {chunk}}. Rows that others have
-     * changed meanwhile are judged by what they are then.
+     * <p>If nobody else writes, the tables end up as after the plain statements without {@code {chunk}}. The condition
+     * is tested again in each chunk, so a row stays if your application has changed it so that it no longer matches.
      *
      * @param statements what to do with each chunk, in one transaction: {@code {chunk}} stands for the condition on its
      *     rows, and must be in each of them. Put a condition with {@code OR} into parentheses:
@@ -107,19 +106,21 @@ public final class ChunkedJob {
      *     {@code DELETE}
      * @throws IllegalArgumentException if a statement would change rows outside of its chunk, or others than the plain
      *     one
+     * @throws IllegalStateException if the job is finished, but had to leave out rows that may match. The message has
+     *     the reason
      * @throws SQLException if a statement is wrong, or fails again and again. The chunks before it are done
      * @throws InterruptedException if the thread is interrupted, between two chunks
      */
     public Progress run(String... statements) throws SQLException, InterruptedException {
         long began = System.nanoTime();
         String job = name == null ? table : name;
-        RetryPolicy patience = new RetryPolicy();
+        RetryPolicy retries = new RetryPolicy();
         Consumer<Progress> reports = listener == null ? new LoggedProgress() : listener;
         Duration chunk = Duration.ZERO;
-        try (ChangeJob walk = walk(job, statements)) {
-            for (Step step = walk.next(); ; step = walk.next()) {
+        try (ChangeJob run = newRun(job, statements)) {
+            for (Step step = run.next(); ; step = run.next()) {
                 if (step instanceof Step.Failed failed) {
-                    patience.failed(
+                    retries.failed(
                             failed.failure(),
                             () -> LOG.log(
                                     Level.WARNING,
@@ -136,10 +137,13 @@ public final class ChunkedJob {
                     reports.accept(nothing);
                     return nothing;
                 } else if (step instanceof Step.Done done) {
-                    patience.succeeded();
+                    retries.succeeded();
                     chunk = done.time();
                     Progress progress = progress(job, done, Duration.ofNanos(System.nanoTime() - began));
                     reports.accept(progress);
+                    if (done.isLast() && done.kept() > 0) {
+                        throw keptRows(job, done.kept(), run.keptRowsStatement());
+                    }
                     if (done.isLast()) {
                         return progress;
                     }
@@ -159,13 +163,13 @@ public final class ChunkedJob {
      */
     public Trial tryOut(String... statements) throws SQLException, InterruptedException {
         throttler.awaitPermission(Duration.ZERO);
-        try (ChangeJob walk = walk(table, statements)) {
-            ChangeJob.Trial trial = walk.tryOut();
+        try (ChangeJob run = newRun(table, statements)) {
+            ChangeJob.Trial trial = run.tryOut();
             return new Trial(trial.rows(), trial.changed(), trial.time(), trial.warnings());
         }
     }
 
-    private ChangeJob walk(String job, String... statements) {
+    private ChangeJob newRun(String job, String... statements) {
         if (statements.length == 0) {
             throw new IllegalArgumentException("a job needs a statement");
         }
@@ -176,12 +180,20 @@ public final class ChunkedJob {
                 notice -> LOG.log(Level.WARNING, "{0}: {1}", job, notice));
     }
 
+    private static IllegalStateException keptRows(String job, long rows, String statement) {
+        String reason = statement.isEmpty()
+                ? "a trigger or row level security keeps them"
+                : "they no longer match, and others have written to the tables that the condition reads."
+                        + " Look at them. This changes them all the same: " + statement;
+        return new IllegalStateException(job + " is finished, but has left out " + rows + " of its rows: " + reason);
+    }
+
     private static Progress progress(String job, Step.Done done, Duration time) {
         return new Progress(
                 job, done.chunks(), done.seen(), done.about(), done.changed(), done.place(), time, done.isLast());
     }
 
-    /** Logs now and then how far a job is. */
+    /** Logs the progress every 30 seconds, and at the end. */
     private static final class LoggedProgress implements Consumer<Progress> {
         private Duration next = LOG_PAUSE;
 

@@ -401,4 +401,25 @@ abstract class ChunkedJobContract {
 
         assertThat(job().withName("x").run(ONCE_MORE).finished()).isTrue();
     }
+
+    /** The job deleted the last copy of a row after somebody had deleted the copy that was to stay. */
+    @Test
+    void run_whenItCannotTellWhetherRowsStillMatch_keepsThemAndFails() throws Exception {
+        fill(600);
+        ChunkedJob job = job().withListener(progress -> {
+            try {
+                execute("DELETE FROM chunked.t WHERE id >= 900");
+            } catch (SQLException failed) {
+                throw new AssertionError(failed);
+            }
+        });
+
+        assertThatIllegalStateException()
+                .isThrownBy(
+                        () -> job.run(
+                                "DELETE FROM t WHERE id + 900 IN (SELECT id FROM (SELECT id FROM t LIMIT 999) copies) AND {chunk}"))
+                .withMessageContainingAll("has left out 200 of its rows", "DELETE FROM t WHERE");
+
+        assertThat(queryLong("SELECT COUNT(*) FROM chunked.t")).isEqualTo(200);
+    }
 }

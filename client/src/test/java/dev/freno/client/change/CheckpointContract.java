@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.freno.client.change.chunk.KeySearch;
+import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.sql.Sessions;
+import dev.freno.client.change.sql.Transactions;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -147,5 +150,27 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThatIllegalStateException()
                 .isThrownBy(() -> finish(run(abandoned)))
                 .withMessageContaining("for a week");
+    }
+
+    /** Ten million keys of two UUIDs ended with an OutOfMemoryError. */
+    @Test
+    void keyList_thatDoesNotFitIntoMemory_isRefusedWithAdviceThatNeedsNoList() throws SQLException {
+        createCounters();
+        Transactions transactions = new Transactions(this::connect);
+        transactions.connect();
+        try {
+            ChangePlan plan = ChangePlan.of(
+                    transactions.connection(), transactions.dialect(), new Task.Delete("counters", FIRST_300, null));
+            Task advised = new Task.Delete("counters", "id IN (SELECT n FROM numbers)", null);
+            assertThat(ChangePlan.of(transactions.connection(), transactions.dialect(), advised)
+                            .reason())
+                    .isEmpty();
+
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> KeySearch.run(transactions, plan, plan.matching(), 500))
+                    .withMessageContainingAll("too many for a key list", "into a table of their own");
+        } finally {
+            transactions.disconnect();
+        }
     }
 }

@@ -44,7 +44,8 @@ public record KeySearch(
         return run(transactions, plan, matching, (long) (Runtime.getRuntime().maxMemory() * MOST_HEAP));
     }
 
-    static KeySearch run(Transactions transactions, ChangePlan plan, Matching matching, long mostBytes)
+    /** The same with a limit for the memory that the keys take. */
+    public static KeySearch run(Transactions transactions, ChangePlan plan, Matching matching, long mostBytes)
             throws SQLException {
         transactions.begin(Purpose.SEARCH, true);
         Connection connection = transactions.connection();

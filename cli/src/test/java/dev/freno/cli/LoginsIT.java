@@ -77,7 +77,9 @@ class LoginsIT {
                 "create role \"system user\" login superuser");
         Path data = Path.of(server.queryText("show data_directory"));
         postgresSocket = data.resolve(".s.PGSQL." + server.port());
-        Files.writeString(data.resolve("pg_ident.conf"), "peers " + SYSTEM_USER + " \"system user\"\n");
+        Files.writeString(
+                data.resolve("pg_ident.conf"),
+                "peers %1$s \"system user\"\npeers %1$s missing\n".formatted(SYSTEM_USER));
         Files.writeString(data.resolve("pg_hba.conf"), """
                 local all all peer map=peers
                 hostssl all localhost 127.0.0.1/32 cert
@@ -205,6 +207,15 @@ class LoginsIT {
                 .isEqualTo("127.0.0.1");
         assertThat(logins.errorOf("user=job dbname=shop"))
                 .contains("Peer authentication failed", "sudo -u job")
+                .doesNotContain("The password comes from");
+    }
+
+    /** The usual result of sudo without -u postgres. freno asked for a password. */
+    @Test
+    void logIn_asASystemUserWithoutARole_asksForNoPassword() throws IOException {
+        linkPostgresSocket();
+        assertThat(logins.errorOf("user=missing dbname=shop"))
+                .contains("role \"missing\" does not exist", "sudo -u postgres")
                 .doesNotContain("The password comes from");
     }
 

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
@@ -17,15 +18,26 @@ final class LoginErrors {
     /** The state with which PostgreSQL's driver reports that the server wants a password and there is none. */
     private static final String NO_PASSWORD = "08004";
 
+    private static final Pattern UNKNOWN_ROLE = Pattern.compile("role \".*\" does not exist");
+
+    /** Refusals by PostgreSQL that no password changes. */
+    private static final Pattern REFUSED_WITHOUT_PASSWORD = Pattern.compile(
+            "(Peer|Ident|certificate) authentication|client certificate|pg_hba.conf|" + UNKNOWN_ROLE.pattern());
+
     private LoginErrors() {}
 
     /** Whether a password could help, on one of the routes that were tried. */
     static boolean wantsPassword(SQLException failure) {
-        return attempts(failure)
-                .anyMatch(attempt -> Database.isLogin(attempt)
-                        ? !isPeerRefusal(attempt)
-                        : NO_PASSWORD.equals(attempt.getSQLState())
-                                && String.valueOf(attempt.getMessage()).contains("password"));
+        return attempts(failure).anyMatch(LoginErrors::isAboutPassword);
+    }
+
+    private static boolean isAboutPassword(SQLException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (NO_PASSWORD.equals(failure.getSQLState())) {
+            return message.contains("password");
+        }
+        return Database.isLogin(failure)
+                && !REFUSED_WITHOUT_PASSWORD.matcher(message).find();
     }
 
     private static boolean isPeerRefusal(SQLException failure) {
@@ -50,6 +62,10 @@ final class LoginErrors {
         if (isPeerRefusal(failure)) {
             lines.add("On the socket, the server accepts only the system user of that name. Run freno with sudo -u "
                     + url.user() + ", or connect by TCP with the host localhost");
+        }
+        if (UNKNOWN_ROLE.matcher(String.valueOf(failure.getMessage())).find() && Database.isLogin(failure)) {
+            lines.add("Run freno as a system user that has a role, as with sudo -u postgres, or name a role in the"
+                    + " address");
         }
         if (wantsPassword(failure)) {
             lines.add("The password comes from " + url.kind().passwordPlaces());

@@ -101,11 +101,10 @@ final class ClientCertificate extends X509ExtendedKeyManager {
         byte[] content = Files.readAllBytes(file);
         Matcher pem = PEM_KEY.matcher(new String(content, StandardCharsets.ISO_8859_1));
         if (!pem.find()) { // DER, such as the postgresql.pk8 of PostgreSQL's driver
-            return passphrase.isEmpty() ? new PKCS8EncodedKeySpec(content) : decrypt(content, passphrase);
+            return passphrase.isEmpty() ? new PKCS8EncodedKeySpec(content) : decrypt(content, passphrase, file);
         }
         if (pem.group("body").contains("Proc-Type:")) {
-            throw new IOException(file + " has OpenSSL's legacy encryption. Convert it: openssl pkcs8 -topk8 -in "
-                    + file + " -out NEW_FILE");
+            throw new IOException(adviseConversion(file));
         }
         byte[] der = Base64.getMimeDecoder().decode(pem.group("body"));
         return switch (pem.group("kind")) {
@@ -114,15 +113,25 @@ final class ClientCertificate extends X509ExtendedKeyManager {
                 if (passphrase.isEmpty()) {
                     throw new PassphraseNeeded(file);
                 }
-                yield decrypt(der, passphrase);
+                yield decrypt(der, passphrase, file);
             }
             default -> wrapInPkcs8(der, publicKey);
         };
     }
 
-    private static PKCS8EncodedKeySpec decrypt(byte[] der, String passphrase)
+    private static String adviseConversion(Path file) {
+        return "freno cannot read the encryption of " + file + ". Convert the key: openssl pkcs8 -topk8 -in " + file
+                + " -out NEW_FILE";
+    }
+
+    private static PKCS8EncodedKeySpec decrypt(byte[] der, String passphrase, Path file)
             throws IOException, GeneralSecurityException {
-        EncryptedPrivateKeyInfo encrypted = new EncryptedPrivateKeyInfo(der);
+        EncryptedPrivateKeyInfo encrypted;
+        try {
+            encrypted = new EncryptedPrivateKeyInfo(der);
+        } catch (IOException unknownCipher) {
+            throw new IOException(adviseConversion(file), unknownCipher);
+        }
         return encrypted.getKeySpec(SecretKeyFactory.getInstance(encrypted.getAlgName())
                 .generateSecret(new PBEKeySpec(passphrase.toCharArray())));
     }

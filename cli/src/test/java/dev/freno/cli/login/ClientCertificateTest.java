@@ -56,6 +56,15 @@ class ClientCertificateTest {
     }
 
     @Test
+    void fromFiles_readsOneFileWithKeyAndCertificate() throws IOException {
+        Path both = Files.writeString(
+                directory.resolve("both.pem"),
+                Files.readString(files.serverKey()) + Files.readString(files.serverCertificate()));
+        assertThat(ClientCertificate.fromFiles(both, both, "").getPrivateKey(""))
+                .isEqualTo(key);
+    }
+
+    @Test
     void fromFiles_ofAnEncryptedKey_needsItsPassphrase() throws IOException, GeneralSecurityException {
         String algorithm = "PBEWithSHA1AndDESede";
         Cipher cipher = Cipher.getInstance(algorithm);

@@ -33,6 +33,9 @@ public final class PemFiles {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----", Pattern.DOTALL);
 
+    private static final Pattern ANY_KEY = Pattern.compile(
+            "-----BEGIN ([A-Z ]*PRIVATE KEY|EC PARAMETERS)-----.*?-----END \\1-----\\R?", Pattern.DOTALL);
+
     /** The kinds of keys that TLS can sign with, and how. */
     private static final Map<String, String> SIGNATURES =
             Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
@@ -143,7 +146,10 @@ public final class PemFiles {
      * @throws PemException if the file cannot be used
      */
     public static List<Certificate> certificates(Path file) throws PemException {
-        byte[] content = read(file);
+        // A file can hold the private key, too, on which the JDK's parser would fail.
+        byte[] content = ANY_KEY.matcher(new String(read(file), StandardCharsets.ISO_8859_1))
+                .replaceAll("")
+                .getBytes(StandardCharsets.ISO_8859_1);
         try {
             List<Certificate> found = List.copyOf(
                     CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(content)));

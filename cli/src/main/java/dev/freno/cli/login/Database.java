@@ -163,7 +163,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
             }
             char[] secret = wantsPassphrase
                     ? console.readPassword("Passphrase of the client certificate's key: ")
-                    : console.readPassword("Password of %s at %s: ", url.user(), url.server());
+                    : console.readPassword("Password of %s at %s: ", url.user(), ServerSearch.place(url));
             if (secret == null || secret.length == 0) {
                 throw refused;
             }

@@ -189,7 +189,8 @@ final class ServerSearch {
         }
     }
 
-    private static String place(DatabaseUrl url) {
+    /** The socket or the host that freno tries first, for messages. */
+    static String place(DatabaseUrl url) {
         Path socket = url.perServer().getFirst().socket();
         return socket == null ? url.server().toString() : socket.toString();
     }

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The same command resumes a job that an earlier release was stopped in. The files in {@code stopped-jobs} have the rows
- * of {@code freno_jobs} as those releases wrote them. Each job has its own table, which had the ids 1 to 300.
+ * The same command resumes a job that an earlier release was stopped in. The files in {@code stopped-jobs} have the
+ * rows of {@code freno_jobs} as those releases wrote them. Each job has its own table, which had the ids 1 to 300.
  */
 class StoppedJobsIT {
     private static final int ROWS = 300;

@@ -16,11 +16,13 @@ record Commands(Dice dice, Schema schema, Action action, Reads reads, String con
     private static final String DUPLICATES = "exists (select 1 from orders newer where newer.mail";
 
     /** A number that is compared with, and can be replaced by a variable. */
-    private static final Pattern BOUND = Pattern.compile("(?<=[<>=] )\\d+");
+    private static final Pattern BOUND = Pattern.compile("(?<=[<>=] )\\d+(?![.\\d])");
 
     Command generate() {
         boolean hasOptions = action == Action.DELETE || action == Action.UPDATE || action == Action.MOVE;
-        if (hasOptions && dice.oneIn(3)) {
+        // Only --move-to accepts a move whose condition reads its own table.
+        boolean prefersOptions = action == Action.MOVE && reads == Reads.ITS_OWN_TABLE && !dice.oneIn(4);
+        if (hasOptions && (dice.oneIn(3) || prefersOptions)) {
             return accepted(options());
         }
         if (action == Action.DELETE_WITH_ITEMS && schema.allowsChildrenFirst() && !dice.oneIn(4)) {
@@ -29,7 +31,8 @@ record Commands(Dice dice, Schema schema, Action action, Reads reads, String con
         // As two jobs, the second would fail at an item that another session has added in between.
         boolean needsOneTransaction =
                 action == Action.DELETE_WITH_ITEMS && schema.items() == Schema.ForeignKey.RESTRICT;
-        if (needsOneTransaction || dice.oneIn(3)) {
+        // A pasted statement that selects its rows with a LIMIT is refused as the body of a loop.
+        if (needsOneTransaction || dice.oneIn(3) || (condition.contains(" limit ") && !dice.oneIn(4))) {
             List<String> statements = statements(" where (" + validCondition() + ") and {chunk}");
             return accepted(action == Action.COPY ? List.of("--table", "orders", statements.getFirst()) : statements);
         }

@@ -87,6 +87,8 @@ final class EngineRun implements AutoCloseable {
             return retry(SqlFailure.of(failure)); // the command ends here, and the user runs it again
         } catch (Refusal refusal) {
             return new Progress.Refused(String.valueOf(refusal.getMessage()), refusal.advice());
+        } catch (NumberFormatException crash) {
+            return new Progress.Failed(crash.toString());
         } catch (IllegalArgumentException | IllegalStateException refusal) {
             return new Progress.Refused(String.valueOf(refusal.getMessage()), List.of());
         } catch (RuntimeException crash) {
@@ -96,7 +98,7 @@ final class EngineRun implements AutoCloseable {
 
     private ChangeJob startNextJob() throws SQLException {
         if (checked == null) {
-            Script script = Script.check(input, sessions);
+            Script script = Script.check(input, deletesChildrenFirst, sessions);
             checked = new CheckedScript(script.jobs(), new ScriptRun(script, null, _ -> {}));
         }
         String jobName = name + " " + finishedJobs.size();

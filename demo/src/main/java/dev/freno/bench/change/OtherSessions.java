@@ -36,7 +36,7 @@ final class OtherSessions {
         };
     }
 
-    /** An update of the first column of the primary key {@code (stage, id)}, which moves a row past a job's position. */
+    /** Updates a column of the primary key {@code (stage, id)}, which moves a row past a job's position. */
     String changeKey(Snapshot now) {
         int n = now.orders().isEmpty() ? 0 : order(now).number("n");
         return "update orders set stage = '" + rows.value("stage") + "' where n = " + n;

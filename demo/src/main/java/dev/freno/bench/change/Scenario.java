@@ -58,7 +58,7 @@ final class Scenario implements AutoCloseable {
     enum Outcome {
         /** With exit status 0. */
         DONE,
-        /** With status 1, because it could not tell whether some rows still match, or was not allowed to delete them. */
+        /** With status 1, because it could not tell whether some rows still match, or could not delete them. */
         KEPT_ROWS,
         /** With status 1 halfway, because going on could have lost or doubled rows. */
         GAVE_UP,

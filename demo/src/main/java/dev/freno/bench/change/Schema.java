@@ -100,10 +100,10 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
 
     /** The statements that create the tables in an empty database. */
     List<String> definitions() {
-        String columns =
-                "id int not null, day date not null, stage varchar(9) not null, code varchar(250) not null, n int not null,"
-                        + " tenant varchar(20), customer int, shop int, follows int, created date, total int,"
-                        + " state varchar(9), mail varchar(%d), times int not null, doubled int";
+        String columns = "id int not null, day date not null, stage varchar(9) not null,"
+                + " code varchar(250) not null, n int not null,"
+                + " tenant varchar(20), customer int, shop int, follows int, created date, total int,"
+                + " state varchar(9), mail varchar(%d), times int not null, doubled int";
         String generated = quirk == Quirk.GENERATED_COLUMN ? " generated always as (total * 2) stored" : "";
         List<String> statements = new ArrayList<>(List.of(
                 "create table shops (id int primary key, region int, quota int)",

@@ -1,7 +1,7 @@
 /**
- * An oracle for {@code freno change} on a database that is in use. A seed determines the tables, the job, and the events
- * that happen between its chunks. The engine runs in this process, one transaction at a time, so no case waits for a
- * clock or a thread.
+ * An oracle for {@code freno change} on a database that is in use. A seed determines the tables, the job, and the
+ * events that happen between its chunks. The engine runs in this process, one transaction at a time, so no case waits
+ * for a clock or a thread.
  *
  * <p>Each server has two databases that begin with the same rows. The job works in {@code shop}. The other sessions
  * write to both {@code shop} and {@code untouched}, so {@code untouched} shows which rows would match if the job had

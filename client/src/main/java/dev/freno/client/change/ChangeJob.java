@@ -153,12 +153,15 @@ public final class ChangeJob implements AutoCloseable {
                     open -> ResumeCheck.withEarlierKey(
                             open, planned, opened.store().read(open)));
         }
-        // A delete needs no sample: its first rows are looked at again in any case.
-        if (options.name() != null && !planned.isDelete() && plan().key().isUnique()) {
+        // A job that can start over looks at its first rows again in any case.
+        if (options.name() != null && !planned.canStartOver() && plan().key().isUnique()) {
             connection.setAutoCommit(true);
             detector = new ReloadDetector(connection, transactions.dialect(), plan());
         }
         Saved saved = readCheckpoint(opened);
+        if (earlier != null && ResumeCheck.hasUnusedList(earlier)) {
+            earlier = null;
+        }
         storage = opened;
         List<TableCount> tables = planned.zeroCounts();
         if (saved == null || earlier == null) {

@@ -197,7 +197,9 @@ final class ChunkSequence {
             List<Key> doubtful = result.doubtful();
             Position position = (result.isComplete() ? chunk.after() : before.position())
                     .counting(result.changed(), result.tables(), result.kept() + doubtful.size());
-            TableSample sample = sampler == null || sampled.isEmpty() || result.changed() == 0
+            TableSample sample = sampler == null
+                            || sampled.isEmpty()
+                            || result.tables().stream().allMatch(count -> count.rows() == 0)
                     ? before.sample()
                     : sampler.extend(connection, before.sample(), sampled);
             KeyList nextList = list == null ? null : list.with(result.checksum(), !doubtful.isEmpty());

@@ -64,9 +64,8 @@ record JobStorage(CheckpointStore store, String name, AfterStop afterStop, Strin
     }
 
     private static JobStorage inMemory(ChangePlan plan) {
-        boolean isSafe = plan.isIdempotent()
-                || (plan.matching() == null && plan.statements().stream().allMatch(sql -> sql.is(0, "DELETE")));
-        return new JobStorage(new MemoryStore(), "", isSafe ? AfterStop.REPEATS_SAFELY : AfterStop.STARTS_OVER, "");
+        return new JobStorage(
+                new MemoryStore(), "", plan.isIdempotent() ? AfterStop.REPEATS_SAFELY : AfterStop.STARTS_OVER, "");
     }
 
     /** @param problem a line with the cause, and further lines with the remedy */

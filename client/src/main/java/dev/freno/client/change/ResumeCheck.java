@@ -57,7 +57,8 @@ final class ResumeCheck {
             boolean needsList = !plan.reason().isEmpty() && plan.isDelete() && checkpoint.list() == null;
             return needsList ? null : checkpoint;
         }
-        if (plan.isDelete() || plan.isIdempotent()) {
+        // A nightly purge whose list has expired evaluates its condition again, as it would have after its end.
+        if (plan.isIdempotent() || (plan.isDelete() && checkpoint.state() == Checkpoint.State.EXPIRED)) {
             return null;
         }
         String at = checkpoint.position().at();
@@ -80,7 +81,7 @@ final class ResumeCheck {
         if (!keyColumns(checkpoint, plan).equals(keyColumns(plan))) {
             return "the key of " + table + " is no longer " + checkpoint.keyColumns();
         }
-        if (detector == null || checkpoint.position().changed() == 0) {
+        if (detector == null || hasChangedNothing(checkpoint)) {
             return "";
         }
         // Release 1.2 kept no sample, only the identity of the table's storage.
@@ -92,6 +93,17 @@ final class ResumeCheck {
         return detector.isReloaded(connection, checkpoint.sample())
                 ? "its changes are no longer in " + table + ", which seems to have been emptied and loaded again"
                 : "";
+    }
+
+    /** A key list can be days old. As long as no row is changed, a new list is better, and does no harm. */
+    static boolean hasUnusedList(Checkpoint checkpoint) {
+        return checkpoint.state() == Checkpoint.State.RUNNING
+                && checkpoint.list() != null
+                && hasChangedNothing(checkpoint);
+    }
+
+    private static boolean hasChangedNothing(Checkpoint checkpoint) {
+        return checkpoint.position().tables().stream().allMatch(count -> count.rows() == 0);
     }
 
     static String keyColumns(ChangePlan plan) {

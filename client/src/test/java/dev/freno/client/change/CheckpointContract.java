@@ -13,6 +13,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -172,5 +173,32 @@ abstract class CheckpointContract extends BusyDatabase {
         } finally {
             transactions.disconnect();
         }
+    }
+
+    /** The old list was resumed, and the job ended with 0 although it had skipped the first rows of the new load. */
+    @Test
+    void resume_ofADeleteWithAKeyListAfterANewLoad_isRefused() throws SQLException {
+        createCounters();
+        Task task = new Task.Delete("counters", FIRST_300, null);
+        firstChunk(run(task));
+        sql("TRUNCATE counters", "INSERT INTO counters SELECT n, 0 FROM numbers");
+
+        assertThatIllegalStateException().isThrownBy(() -> finish(run(task))).withMessageContaining("loaded again");
+    }
+
+    @Test
+    void resume_ofSeveralDeletesAfterANewLoad_looksAtTheFirstRowsAgain() throws SQLException {
+        createCounters();
+        Task task = new Task.Statements(
+                null,
+                List.of(
+                        "DELETE FROM numbers WHERE n IN (SELECT id FROM counters WHERE {chunk})",
+                        "DELETE FROM counters WHERE {chunk}"));
+        firstChunk(run(task));
+        sql("INSERT INTO counters VALUES (1, 0)");
+
+        finish(run(task));
+
+        assertThat(count("counters")).isZero();
     }
 }

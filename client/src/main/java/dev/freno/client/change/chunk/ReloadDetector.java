@@ -40,6 +40,9 @@ public final class ReloadDetector {
     /** The sample has to fit into the checkpoint. */
     private static final int LONGEST_KEY = 500;
 
+    /** Instead of the hash of a row that is not there. */
+    private static final String DELETED = "";
+
     private final Dialect dialect;
     private final ChangePlan plan;
     private final String hash;
@@ -49,8 +52,9 @@ public final class ReloadDetector {
         this.plan = plan;
         List<String> columns =
                 plan.tellingColumns(dialect.columns(connection, plan.key().table()));
-        // Without the right to read an assigned column, the sample only shows whether its rows exist.
-        boolean isReadable = !columns.isEmpty()
+        // For a delete, or without the right to read an assigned column, the sample shows whether its rows exist.
+        boolean isReadable = !plan.isDelete()
+                && !columns.isEmpty()
                 && Sql.isAllowed(
                         connection,
                         "SELECT " + String.join(", ", columns) + " FROM "
@@ -83,14 +87,15 @@ public final class ReloadDetector {
     public TableSample extend(Connection connection, TableSample sample, Map<Key, String> before) throws SQLException {
         List<TableSample.Row> changed = new ArrayList<>();
         List<TableSample.Row> unchanged = new ArrayList<>();
-        read(connection, List.copyOf(before.keySet())).forEach((key, after) -> {
-            TableSample.Row row = new TableSample.Row(key.encoded(), before.getOrDefault(key, ""), after);
+        Map<Key, String> after = read(connection, List.copyOf(before.keySet()));
+        before.forEach((key, hashBefore) -> {
+            TableSample.Row row = new TableSample.Row(key.encoded(), hashBefore, after.getOrDefault(key, DELETED));
             if (row.key().length() <= LONGEST_KEY) {
-                (row.before().equals(after) ? unchanged : changed).add(row);
+                (row.before().equals(row.after()) ? unchanged : changed).add(row);
             }
         });
         // A copy leaves its rows unchanged. They still show whether the table has been loaded with other rows.
-        boolean isCopy = !plan.tables().contains(plan.key().table());
+        boolean isCopy = !plan.isDelete() && !plan.tables().contains(plan.key().table());
         List<TableSample.Row> rows = new ArrayList<>(sample.rows());
         (isCopy ? unchanged : changed).stream().limit(ROWS_PER_CHUNK).forEach(rows::add);
         while (rows.size() > SAMPLE_SIZE) {
@@ -112,7 +117,7 @@ public final class ReloadDetector {
         int intact = 0;
         int reverted = 0;
         for (TableSample.Row row : sample.rows()) {
-            String value = now.get(Key.decoded(row.key()));
+            String value = now.getOrDefault(Key.decoded(row.key()), DELETED);
             intact += row.after().equals(value) ? 1 : 0;
             reverted += row.before().equals(value) && !row.after().equals(value) ? 1 : 0;
         }

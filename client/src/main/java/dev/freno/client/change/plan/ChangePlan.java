@@ -241,7 +241,9 @@ public record ChangePlan(
 
     /** Whether running the job twice has the same result as running it once. */
     public boolean isIdempotent() {
-        return matching != null && matching.isIdempotent();
+        return matching == null
+                ? statements.stream().allMatch(sql -> sql.is(0, "DELETE") && !SqlWords.usesChance(sql.toString()))
+                : matching.isIdempotent();
     }
 
     /** Whether starting again at the first row repeats no work, because the rows that are done are gone. */

@@ -201,4 +201,19 @@ abstract class CheckpointContract extends BusyDatabase {
 
         assertThat(count("counters")).isZero();
     }
+
+    /** The second run removed the keys that its own last message needed, and then looked for them forever. */
+    @Test
+    void secondRun_ofAJobThatHasKeptRows_reportsThemToo() throws SQLException {
+        createCounters();
+        Task task = new Task.Delete("counters", FIRST_300, null);
+        ChangeJob first = run(task);
+        ChangeJob second = run(task);
+        firstChunk(first);
+        sql("INSERT INTO counters SELECT -n, 0 FROM numbers");
+        assertThat(finish(first).kept()).isEqualTo(200);
+
+        assertThat(finish(second).kept()).isEqualTo(200);
+        assertThat(second.keptRowsStatement()).contains("101", "300");
+    }
 }

@@ -88,9 +88,10 @@ public final class Cleanup {
                 boolean isOld = result.getBoolean("is_old") && !row.name().equals(ownName);
                 boolean isUnfinished = checkpoint.state() == State.LISTING || checkpoint.state() == State.RUNNING;
                 boolean isAbandoned = isOld && removals.size() < MOST_CHECKPOINTS && addCheckpoint(row, checkpoint);
-                if (list != null && (isUnfinished || checkpoint.state() == State.FINISHED)) {
+                if (list != null && !isAbandoned) {
+                    // Each run of the job reads the kept keys for its last message, even after another has reported.
                     listsInUse.add(list.keptName());
-                    if (isUnfinished && !isAbandoned) {
+                    if (isUnfinished) {
                         listsInUse.add(list.name());
                     }
                 }

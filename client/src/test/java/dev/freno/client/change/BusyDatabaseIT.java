@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.SharedLab;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -108,5 +110,19 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         assertThatRuntimeException().isThrownBy(() -> finish(job)).withMessageContaining("a copy would differ");
 
         assertThat(count("notes")).isOne();
+    }
+
+    /** The missing right was retried for a minute, as if it were a lost connection. */
+    @Test
+    void statements_onAViewThatTheAccountMayNotExplain_failAtOnce() throws SQLException {
+        createCounters();
+        sql("CREATE VIEW few AS SELECT n FROM numbers WHERE n < 9", "GRANT SELECT, DELETE ON busy.* TO busy_job");
+        Task task =
+                new Task.Statements(null, List.of("DELETE FROM counters WHERE id IN (SELECT n FROM few) AND {chunk}"));
+
+        assertThat(run(task, as(JOB)).next())
+                .isInstanceOfSatisfying(
+                        Step.Failed.class,
+                        failed -> assertThat(failed.failure().kind()).isEqualTo(SqlFailure.Kind.FINAL));
     }
 }

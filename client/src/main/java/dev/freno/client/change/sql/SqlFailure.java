@@ -33,6 +33,9 @@ public record SqlFailure(Kind kind, SQLException cause) {
     /** The disk is full, or the table. */
     private static final Set<Integer> FULL_IN_MYSQL = Set.of(1021, 1114);
 
+    /** {@code EXPLAIN} of a query on a view needs the right {@code SHOW VIEW}. */
+    private static final int NO_EXPLAIN_IN_MYSQL = 1345;
+
     /** The account has too many connections at the moment, which has the state of a wrong statement. */
     private static final Set<Integer> CROWDED_IN_MYSQL = Set.of(1203, 1226);
 
@@ -63,6 +66,7 @@ public record SqlFailure(Kind kind, SQLException cause) {
         }
         boolean isWrong = WRONG.stream().anyMatch(state::startsWith)
                 || FULL_IN_MYSQL.contains(code)
+                || code == NO_EXPLAIN_IN_MYSQL
                 || (cause instanceof SQLNonTransientException
                         && !(cause instanceof SQLNonTransientConnectionException));
         return isWrong && !CROWDED_IN_MYSQL.contains(code) ? Kind.FINAL : Kind.PASSING;

@@ -125,4 +125,17 @@ class BusyDatabaseIT extends BusyDatabaseContract {
                         Step.Failed.class,
                         failed -> assertThat(failed.failure().kind()).isEqualTo(SqlFailure.Kind.FINAL));
     }
+
+    /** Rows were kept although nobody else wrote, because the account may not read the body of the function. */
+    @Test
+    void delete_byAHiddenFunctionOnItsOwnTable_deletesWhatThePlainStatementWould() throws SQLException {
+        createCounters();
+        sql(
+                "CREATE FUNCTION how_many() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM counters)",
+                "GRANT SELECT, DELETE, EXECUTE ON busy.* TO busy_job");
+
+        assertThat(finish(run(new Task.Delete("counters", "id <= 250 AND how_many() > 950", null), as(JOB)))
+                        .changed())
+                .isEqualTo(250);
+    }
 }

@@ -35,6 +35,9 @@ public final class Dependencies {
     private static final String MYSQL_FUNCTION = "SELECT routine_name FROM information_schema.routines"
             + " WHERE routine_type = 'FUNCTION' AND FIND_IN_SET(LOWER(routine_name), ?)";
 
+    /** If a function hides what it reads, all tables of the schema are watched, unless there are more than this. */
+    private static final int MOST_WATCHED_TABLES = 100;
+
     private final Connection connection;
     private final Dialect dialect;
     private final Catalog catalog;
@@ -89,7 +92,7 @@ public final class Dependencies {
         }
         Template watched = condition.of(String.join(" AND ", unstable));
         TableReads reads = TableReads.of(catalog, watched);
-        boolean hasSideEffects = !reads.hiddenViews().isEmpty()
+        boolean hasSideEffects = !reads.isComplete()
                 || reads.tables().stream()
                         .anyMatch(read -> read.family().equals(family) && !isSameTable(read.table(), key.table()))
                 || effects.stream()
@@ -158,10 +161,15 @@ public final class Dependencies {
     }
 
     private List<WatchedTable> watchedTables(TableKey key, Template condition, TableReads reads) throws SQLException {
-        if (!reads.hiddenFunction().isEmpty()) {
-            return List.of();
-        }
         Set<String> names = new LinkedHashSet<>(List.of(catalog.fullName(key.table())));
+        if (!reads.hiddenFunction().isEmpty()) {
+            List<String> all = catalog.tablesBeside(key.table());
+            if (all.size() > MOST_WATCHED_TABLES
+                    || !catalog.grantToSeeAllTables(key.table()).isEmpty()) {
+                return List.of();
+            }
+            all.stream().filter(table -> !table.matches(".*\\bfreno_jobs`?")).forEach(names::add);
+        }
         reads.tables().forEach(read -> names.add(read.table()));
         names.addAll(reads.hiddenViews());
         Set<String> words = SqlWords.words(condition + " " + String.join(" ", key.names()));

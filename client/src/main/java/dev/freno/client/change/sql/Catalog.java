@@ -51,6 +51,9 @@ public interface Catalog {
     /** The tables that a name in the body of a routine can mean, whatever the search path of the routine is. */
     List<String> tablesNamed(String name) throws SQLException;
 
+    /** The {@link #fullName}s of all tables in the same schema as this one. */
+    List<String> tablesBeside(String table) throws SQLException;
+
     /** The foreign keys whose parent is this table, including those of the table to itself. */
     List<ForeignKey> foreignKeysTo(String table) throws SQLException;
 

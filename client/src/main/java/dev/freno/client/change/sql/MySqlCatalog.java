@@ -74,6 +74,16 @@ final class MySqlCatalog implements Catalog {
     }
 
     @Override
+    public List<String> tablesBeside(String table) throws SQLException {
+        String schema = schema(table);
+        String select = "SELECT table_name FROM information_schema.tables"
+                + " WHERE table_schema = ? AND table_type <> 'VIEW' ORDER BY table_name";
+        return Sql.column(connection, select, schema).stream()
+                .map(name -> fullName(schema, name))
+                .toList();
+    }
+
+    @Override
     public List<ForeignKey> foreignKeysTo(String table) throws SQLException {
         String schema = schema(table);
         Map<List<String>, List<Map<String, String>>> columnsByKey = new LinkedHashMap<>();

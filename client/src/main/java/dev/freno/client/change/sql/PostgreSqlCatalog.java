@@ -88,6 +88,13 @@ final class PostgreSqlCatalog implements Catalog {
     }
 
     @Override
+    public List<String> tablesBeside(String table) throws SQLException {
+        String select = "SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p') AND NOT relispartition"
+                + " AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = to_regclass(?)) ORDER BY 1";
+        return Sql.column(connection, select, fullName(table));
+    }
+
+    @Override
     public List<ForeignKey> foreignKeysTo(String table) throws SQLException {
         List<ForeignKey> keys = new ArrayList<>();
         for (Map<String, String> row : Sql.rows(connection, FOREIGN_KEYS, fullName(table))) {

@@ -527,7 +527,7 @@
         </property>
       </activation>
       <properties>
-        <it.excludedGroups>long</it.excludedGroups>
+        <it.excludedGroups/>
       </properties>
     </profile>
     <profile>

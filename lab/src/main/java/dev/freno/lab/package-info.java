@@ -5,7 +5,7 @@
  *
  * <p>{@link dev.freno.lab.LabCluster} is the way in, {@link dev.freno.lab.SharedLab} holds one for all tests of a JVM;
  * {@link dev.freno.lab.PostgresCluster} is the same for PostgreSQL, with a {@link dev.freno.lab.PostgresReader} of its changes.
- * {@link dev.freno.lab.MySqlServer} is for checks by hand against MySQL, which Maven Central does not have.
+ * {@link dev.freno.lab.MySqlServer} starts a MySQL that was installed separately: see CONTRIBUTING.md.
  * Every process started here dies with this JVM, however the JVM ends, and every file is removed. Nothing of freno
  * itself lives here.
  */

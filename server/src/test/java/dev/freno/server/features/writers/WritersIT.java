@@ -170,7 +170,6 @@ class WritersIT {
         isNamed(node, store, "jdbc:postgresql://" + lab.primary().address() + "/postgres");
     }
 
-    /** Run by hand, see CONTRIBUTING.md. */
     @Tag("mysql")
     @Test
     void silentWriter_onMySql_isNamed() {

@@ -13,10 +13,12 @@ import java.sql.Statement;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Real MySQL replicas that lack a transaction, for a moment or for good. Run by hand, see CONTRIBUTING.md. */
+/** Real MySQL replicas that lack a transaction, for a moment or for good. */
 @Tag("mysql")
-@Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class MySqlGapsIT {
     private static final String[] GTIDS = {"--gtid-mode=ON", "--enforce-gtid-consistency=ON"};
     private static final String BY_GTID = "source_auto_position=1";
@@ -45,7 +47,7 @@ class MySqlGapsIT {
     }
 
     private static ProbedStore probing(MySqlPair pair, MySqlServer server) {
-        return ProbedStore.of(pair.replica.probeUser(), "lag").hosts(List.of(key(server)));
+        return ProbedStore.patient(pair.replica.probeUser(), "lag").hosts(List.of(key(server)));
     }
 
     private static String awaitUpToDate(ProbedStore store, MySqlServer server, String note) {

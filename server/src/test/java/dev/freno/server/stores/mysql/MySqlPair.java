@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A real MySQL primary with heartbeat tables, and a server that may become its replica, probed by several queries.
@@ -55,9 +56,15 @@ final class MySqlPair implements AutoCloseable {
         var _ = timer.scheduleWithFixedDelay(this::beatUnlessSilent, 0, 100, TimeUnit.MILLISECONDS);
     }
 
-    static MySqlServer server(int id, String... options) {
+    /** Starts a server that does not sync to disk. Concurrent tests start one at a time, to spread the load. */
+    static synchronized MySqlServer server(int id, String... options) {
         String root = Objects.requireNonNull(System.getProperty(ROOT), "-D" + ROOT + " must say where MySQL is");
-        return MySqlServer.start(Path.of(root), id, options);
+        Stream<String> withoutSync =
+                Stream.of("--innodb-flush-method=nosync", "--innodb-doublewrite=OFF", "--sync-binlog=0");
+        return MySqlServer.start(
+                Path.of(root),
+                id,
+                Stream.concat(withoutSync, Stream.of(options)).toArray(String[]::new));
     }
 
     /** Lets freno's account of the replica also into another server, as it is where accounts are replicated. */
@@ -98,8 +105,8 @@ final class MySqlPair implements AutoCloseable {
     }
 
     void probe(List<String> queries) {
-        queries.forEach(query ->
-                stores.put(query, ProbedStore.of(replica.probeUser(), query).hosts(List.of(host))));
+        queries.forEach(query -> stores.put(
+                query, ProbedStore.patient(replica.probeUser(), query).hosts(List.of(host))));
     }
 
     ProbedStore store(String query) {

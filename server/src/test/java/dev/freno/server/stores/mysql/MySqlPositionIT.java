@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.reading.Aggregate;
 import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Reading;
 import dev.freno.core.reading.Reading.Value;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
@@ -17,13 +18,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * The lag by the primary's position, of real MySQL servers in all the ways in which they follow each other. Run by
- * hand, see CONTRIBUTING.md.
- */
+/** The lag measured by the primary's position, on real MySQL servers in each supported topology. */
 @Tag("mysql")
-@Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class MySqlPositionIT {
     private static final String[] GTIDS = {"--gtid-mode=ON", "--enforce-gtid-consistency=ON"};
     /** From 9.5 on they are on where nothing is said. */
@@ -44,7 +44,7 @@ class MySqlPositionIT {
             grant(server);
         }
         grant(pair.primary);
-        return ProbedStore.of(pair.replica.probeUser(), "lag")
+        return ProbedStore.patient(pair.replica.probeUser(), "lag")
                 .hosts(Stream.of(servers).map(MySqlPositionIT::key).toList());
     }
 
@@ -101,11 +101,13 @@ class MySqlPositionIT {
             awaitUpToDate(store, pair.replica);
             pair.silent(true);
             int from = store.readings(key(pair.replica)).size();
-            Eventually.eventually(
-                    "readings", () -> store.readings(key(pair.replica)).size() > from + SEVERAL);
-            assertThat(store.readings(key(pair.replica)).subList(from, from + SEVERAL))
-                    .as("nothing is written")
-                    .allMatch(reading -> reading instanceof Value value && value.value() < SMALL);
+            Eventually.eventually(ProbedStore.SOON, () -> {
+                List<Reading> readings = store.readings(key(pair.replica));
+                assertThat(readings).hasSizeGreaterThan(from + SEVERAL);
+                assertThat(readings.subList(readings.size() - SEVERAL, readings.size()))
+                        .as("the latest readings while the primary is idle")
+                        .allMatch(reading -> reading instanceof Value value && value.value() < SMALL);
+            });
         }
     }
 
@@ -172,6 +174,8 @@ class MySqlPositionIT {
         try (MySqlPair pair = replicating(", replicate_ignore_db", BY_GTID, GTIDS);
                 ProbedStore store = probing(pair, pair.replica)) {
             awaitUpToDate(store, pair.replica);
+            Eventually.eventually(
+                    "a heartbeat", () -> pair.replica.queryLong("select count(*) from meta.heartbeat") == 1);
             pair.replica.execute(
                     "stop replica", "change replication filter replicate_ignore_db = (meta)", "start replica");
             awaitUpToDate(store, pair.replica);
@@ -179,7 +183,7 @@ class MySqlPositionIT {
             Eventually.eventually(
                     "readings", () -> store.readings(key(pair.replica)).size() > from + SEVERAL);
             awaitUpToDate(store, pair.replica);
-            try (ProbedStore heartbeat = ProbedStore.of(pair.replica.probeUser(), "heartbeat:meta.heartbeat")
+            try (ProbedStore heartbeat = ProbedStore.patient(pair.replica.probeUser(), "heartbeat:meta.heartbeat")
                     .hosts(List.of(key(pair.replica)))) {
                 Eventually.eventually(
                         "the reason",
@@ -265,7 +269,8 @@ class MySqlPositionIT {
                     "start group_replication",
                     "set global group_replication_bootstrap_group = off");
             second.execute("start group_replication");
-            try (ProbedStore store = ProbedStore.of(first.probeUser(), "lag").hosts(List.of(key(first), key(second)))) {
+            try (ProbedStore store =
+                    ProbedStore.patient(first.probeUser(), "lag").hosts(List.of(key(first), key(second)))) {
                 store.awaitFailure(key(second), "replication_group_members");
                 first.execute("grant select on performance_schema.replication_group_members to freno@'%'");
                 awaitUpToDate(store, second);

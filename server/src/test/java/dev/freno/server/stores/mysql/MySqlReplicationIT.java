@@ -9,13 +9,12 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * Every way to read the lag, of a real MySQL primary and its replica. Maven Central does not have its binaries: it is run by
- * hand, see CONTRIBUTING.md.
- */
+/** The lag from the replication status, the performance schema and heartbeat tables, on real MySQL servers. */
 @Tag("mysql")
-@Tag("long")
+@Execution(ExecutionMode.CONCURRENT)
 class MySqlReplicationIT {
     private static final String STATUS = "replication-lag";
     private static final String TABLES = "performance-schema-lag";

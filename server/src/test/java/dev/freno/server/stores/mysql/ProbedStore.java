@@ -69,10 +69,11 @@ final class ProbedStore implements AutoCloseable {
     private final RunningStore store;
 
     ProbedStore(MySqlSettings settings, IgnoreRules ignore, String... queries) {
-        this(settings, Duration.ZERO, ignore, queries);
+        this(settings, Duration.ZERO, ProbeSettings.DEFAULT_DEADLINE, ignore, queries);
     }
 
-    private ProbedStore(MySqlSettings settings, Duration cache, IgnoreRules ignore, String... queries) {
+    private ProbedStore(
+            MySqlSettings settings, Duration cache, Duration deadline, IgnoreRules ignore, String... queries) {
         MySqlSettings asking = asking(settings, queries);
         List<MetricSpec> metrics = new ArrayList<>();
         for (int i = 0; i < queries.length; i++) {
@@ -88,7 +89,7 @@ final class ProbedStore implements AutoCloseable {
         StoreConfig config = new StoreConfig(
                 spec,
                 asking,
-                new ProbeSettings(INTERVAL, cache, ProbeSettings.DEFAULT_DEADLINE),
+                new ProbeSettings(INTERVAL, cache, deadline),
                 new SourceSettings.Static(List.of()),
                 List.of(),
                 null);
@@ -117,7 +118,13 @@ final class ProbedStore implements AutoCloseable {
 
     /** The same, where a good reading stands for an hour. */
     static ProbedStore caching(LabUser user, String... queries) {
-        return new ProbedStore(settings(user), Duration.ofHours(1), IgnoreRules.NONE, queries);
+        return new ProbedStore(
+                settings(user), Duration.ofHours(1), ProbeSettings.DEFAULT_DEADLINE, IgnoreRules.NONE, queries);
+    }
+
+    /** A store whose probes do not time out on a busy machine. */
+    static ProbedStore patient(LabUser user, String... queries) {
+        return new ProbedStore(settings(user), Duration.ZERO, Duration.ofSeconds(20), IgnoreRules.NONE, queries);
     }
 
     /** Nothing is asked yet. */

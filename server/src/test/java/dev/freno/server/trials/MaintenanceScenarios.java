@@ -1,0 +1,152 @@
+package dev.freno.server.trials;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.lab.DatabaseServer;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Routine maintenance on real servers. Each scenario runs with an idle and with a busy primary. One node watches
+ * throughout, and another is started in the middle.
+ */
+abstract class MaintenanceScenarios extends MaintenanceFixture {
+    /** The relay passed for the primary because it wrote last, and a quarter of the checks were allowed. */
+    @ParameterizedTest
+    @EnumSource
+    void check_whenARelayWithItsOwnHeartbeatLosesItsLink_isRefused(Workload workload) {
+        servers.replicate(otherReplica, replica);
+        servers.setReadOnly(replica, false);
+        runApplication(workload, primary);
+        try (RepeatedWrite heartbeat = new RepeatedWrite();
+                WatchingNodes nodes = watchWithAndWithoutPrimary()) {
+            heartbeat.start(() -> servers.insertHeartbeat(replica));
+            replica.execute("stop replica io_thread");
+            servers.insertOrder(primary);
+            nodes.addRestartedNode();
+            nodes.assertLastingRefusal();
+            replica.execute("start replica");
+            nodes.awaitLastingPermission();
+        }
+    }
+
+    /** All jobs were stopped for as long as the passive server was down, and skip-host did not help. */
+    @ParameterizedTest
+    @EnumSource
+    void check_whenThePassivePrimaryOfAPairIsSkippedAndDown_isAllowed(Workload workload) {
+        servers.replicate(primary, replica);
+        runApplication(workload, primary);
+        try (WatchingNodes nodes = watchWithAndWithoutPrimary()) {
+            nodes.skip(replica);
+            servers.shutDown(replica);
+            assertThrottlesNormally(nodes, primary);
+        }
+    }
+
+    /** Some operators for Kubernetes never add ALL to RESET REPLICA. The new primary passed for a stopped replica. */
+    @ParameterizedTest
+    @EnumSource
+    void check_whenTheNewPrimaryKeepsItsChannelToTheOldOneWhichIsDown_isAllowed(Workload workload) {
+        runApplication(workload, primary);
+        try (WatchingNodes nodes = watchReplicas()) {
+            application.pause();
+            servers.setReadOnly(primary, true);
+            servers.awaitCaughtUp(primary, replica, otherReplica);
+            replica.execute("stop replica", "reset replica");
+            servers.setReadOnly(replica, false);
+            servers.replicate(otherReplica, replica);
+            runApplication(workload, replica);
+            nodes.awaitLastingPermission();
+            servers.shutDown(primary);
+            assertThrottlesNormally(nodes, replica);
+        }
+    }
+
+    /** After a restart of the primary, two ANALYZE TABLE on a replica stopped all jobs: "its primary is read-only". */
+    @ParameterizedTest
+    @EnumSource
+    void check_whenAReadOnlyReplicaHasErrantTransactions_isAllowed(Workload workload) {
+        try (WatchingNodes nodes = watchWithAndWithoutPrimary()) {
+            servers.shutDown(primary);
+            nodes.awaitRefusal();
+            primary.start();
+            servers.awaitConnected(replica);
+            servers.awaitConnected(otherReplica);
+            runApplication(workload, primary);
+            replica.execute("analyze table app.orders");
+            nodes.awaitLastingPermission();
+            replica.execute("analyze table app.heartbeats");
+            assertThrottlesNormally(nodes, primary);
+        }
+    }
+
+    /** The dead server passed for the successor of the new primary, so that a quiet store was refused indefinitely. */
+    @ParameterizedTest
+    @EnumSource
+    void check_afterAPromotionThatLosesATransaction_isAllowed(Workload workload) {
+        runApplication(workload, primary);
+        try (WatchingNodes nodes = watchReplicas()) {
+            application.pause();
+            servers.awaitCaughtUp(primary, replica, otherReplica);
+            replica.execute("stop replica io_thread");
+            otherReplica.execute("stop replica io_thread");
+            servers.insertOrder(primary);
+            nodes.assertLastingRefusal();
+            primary.kill();
+            replica.execute("stop replica", "reset replica all");
+            servers.setReadOnly(replica, false);
+            servers.replicate(otherReplica, replica);
+            runApplication(workload, replica);
+            assertThrottlesNormally(nodes, replica);
+        }
+    }
+
+    /** The half-loaded replica passed for a new primary, and the advice was to make the true primary its replica. */
+    @ParameterizedTest
+    @EnumSource
+    void explain_whileAReplicaIsRestoredFromADump_namesThatReplica(Workload workload) {
+        servers.insertOrder(primary);
+        servers.insertOrder(primary);
+        ReplicaSet.Dump dump = servers.dump(primary);
+        runApplication(workload, primary);
+        try (WatchingNodes nodes = watchWithAndWithoutPrimary()) {
+            replica.execute("stop replica", "truncate table app.orders");
+            servers.insertOrder(primary);
+            nodes.addRestartedNode();
+            nodes.assertLastingRefusal();
+            for (String order : dump.orders()) {
+                replica.execute("insert into app.orders values (" + order + ")");
+                nodes.awaitLagOf(replica);
+                assertThat(nodes.explanations())
+                        .noneMatch(text -> text.contains("new primary") || text.contains("another primary"));
+            }
+            servers.setPosition(replica, dump);
+            servers.replicate(replica, primary);
+            nodes.awaitLastingPermission();
+        }
+    }
+
+    /** On MySQL, the replica's position from before the reset was remembered, and writes were refused until a reload. */
+    @ParameterizedTest
+    @EnumSource
+    void check_afterTheBinaryLogsOfAllServersAreReset_isAllowed(Workload workload) {
+        // The primary must not reach its old position again during the test.
+        servers.insertOrders(primary, 500);
+        servers.awaitCaughtUp(primary, replica, otherReplica);
+        try (WatchingNodes nodes = watchWithAndWithoutPrimary()) {
+            replica.execute("stop replica");
+            otherReplica.execute("stop replica");
+            servers.resetBinaryLogs(primary);
+            servers.insertOrder(primary);
+            runApplication(workload, primary);
+            nodes.awaitRefusal();
+            for (DatabaseServer server : List.of(replica, otherReplica)) {
+                server.execute("reset replica");
+                servers.resetBinaryLogs(server);
+                servers.replicate(server, primary);
+            }
+            assertThrottlesNormally(nodes, primary);
+        }
+    }
+}

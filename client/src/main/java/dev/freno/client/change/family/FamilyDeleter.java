@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes rows that are locked and have been tested, with their families, from the leaves upwards, and never more rows in one
- * transaction than a chunk has. The package's description has an example. Confined to a thread.
+ * Deletes locked rows with their families, from the leaves upwards, and never more rows in one transaction
+ * than a chunk has. The package's description has an example. Confined to a thread.
  */
 public final class FamilyDeleter {
     /** A family of up to this many rows is never split, even if a busy server has made the chunks smaller. */

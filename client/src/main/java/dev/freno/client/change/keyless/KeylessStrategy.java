@@ -17,7 +17,7 @@ import java.util.List;
 
 /** The chunker and the writer for a table without a unique key. Confined to a thread. */
 public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
-    /** Searches by an index replace the pass if the table has at least so many times as many rows as the index finds. */
+    /** Searches replace the pass if the table has at least so many times as many rows as an index finds. */
     private static final int FEW = 4;
 
     /** Queries the catalog and the query planner. */

@@ -36,7 +36,7 @@ final class PageLocator implements RowLocator {
               SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
             SELECT id::regclass::text AS name, relkind,
               pg_relation_size(id) / current_setting('block_size')::int AS pages,
-              CASE WHEN relpages > 0 AND reltuples > 0 THEN ceil(reltuples / relpages) ELSE 100 END AS density
+              CASE WHEN relpages > 0 AND reltuples > 0 THEN ceil(reltuples / relpages)::bigint ELSE 100 END AS density
             FROM part JOIN pg_class ON oid = id WHERE relkind <> 'p'""";
 
     private final Dialect dialect;

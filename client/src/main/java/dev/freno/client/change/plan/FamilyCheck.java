@@ -79,7 +79,7 @@ final class FamilyCheck {
         }
     }
 
-    /** Whether it is {@code NOT EXISTS (SELECT …)} or {@code columns NOT IN (SELECT columns …)}, and nothing else. */
+    /** Whether the whole conjunct is {@code NOT EXISTS (SELECT …)} or {@code a NOT IN (SELECT b …)}. */
     private static boolean demandsAbsence(Template conjunct) {
         int size = conjunct.tokens.size();
         List<Integer> selects = IntStream.range(0, size)

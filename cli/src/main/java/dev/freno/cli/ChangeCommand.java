@@ -61,6 +61,11 @@ final class ChangeCommand extends FrenoCommand {
             description = "Change nothing if a statement matches more rows than this.")
     private @Nullable Long atMost;
 
+    @Option(
+            names = "--children-first",
+            description = "Follow the foreign keys, even without ON DELETE CASCADE, and delete child rows in chunks.")
+    private boolean childrenFirst;
+
     @Option(names = "--delete-from", paramLabel = "TABLE", description = "Delete rows from this table.")
     private @Nullable String deleteFrom;
 
@@ -277,7 +282,7 @@ final class ChangeCommand extends FrenoCommand {
                 task,
                 name == null ? "" : name,
                 guard,
-                new Change.Pace(chunkTime, lockTimeout, limit(), gentle),
+                new Change.Pace(chunkTime, lockTimeout, limit(), gentle, childrenFirst),
                 atMost);
     }
 

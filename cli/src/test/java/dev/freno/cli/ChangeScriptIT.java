@@ -92,4 +92,22 @@ class ChangeScriptIT {
         }
         assertThat(server.queryLong("select count(*) from script_it.t")).isEqualTo(100);
     }
+
+    @Test
+    void childrenFirst_deletesChildrenWithoutAKeyOrACascade_andCountsEachTable() throws Exception {
+        server.execute(
+                "create table script_it.c (t int, foreign key (t) references script_it.t (id))",
+                "insert into script_it.c select seq % 3 + 1 from script_it.seq_1_to_900");
+        String script = "DELETE c FROM c JOIN t ON t.id = c.t WHERE t.id = 3; DELETE FROM t WHERE id = 1";
+
+        try (FrenoProcess job = change(List.of(), "--children-first", script)) {
+            assertThat(job.awaitExit()).as(job.err()).isZero();
+            assertThat(job.out()).contains("c: 300 rows will be deleted first", "1 row deleted from t");
+        }
+
+        assertThat(server.queryLong("select count(*) from script_it.c where t = 2"))
+                .isEqualTo(server.queryLong("select count(*) from script_it.c"))
+                .isEqualTo(300);
+        assertThat(server.queryLong("select count(*) from script_it.t")).isEqualTo(499);
+    }
 }

@@ -87,7 +87,7 @@ final class Demo {
         terminal.say("    --delete-from " + work.table() + " --where '" + work.where() + "'");
         Duration limit = Duration.ofMillis((long) (THRESHOLD * 1e3));
         Change.Guard guard = new Change.Guard(null, "", APP, limit, List.of(), false, List.of(), null);
-        Change.Pace pace = new Change.Pace(Duration.ofMillis(50), limit, null, false);
+        Change.Pace pace = new Change.Pace(Duration.ofMillis(50), limit, null, false, false);
         new ChangeRun(
                         new Change(work, "", guard, pace),
                         scene.database(),

@@ -132,9 +132,10 @@ public record Change(
      * @param lock how long a statement waits for a lock
      * @param limit how long the job may run; null for as long as it takes
      * @param isGentle whether it rests after each chunk for as long as a chunk takes
+     * @param isChildrenFirst whether a delete removes the child rows in chunks of their own
      */
     public record Pace(
-            Duration chunk, Duration lock, @Nullable Duration limit, boolean isGentle) {
+            Duration chunk, Duration lock, @Nullable Duration limit, boolean isGentle, boolean isChildrenFirst) {
         private static final int LONGEST_CHUNKS = 4;
         private static final Duration LEAST = Duration.ofSeconds(1);
 

@@ -193,7 +193,12 @@ public final class ChangeRun {
     private ChangeJob newJob(JobList.Job job) {
         return new ChangeJob(
                 job.work().task(),
-                new ChangeJob.Options(job.name(), typedNanos, change.pace().chunk()),
+                new ChangeJob.Options(
+                        job.name(),
+                        typedNanos,
+                        change.pace().chunk(),
+                        0,
+                        change.pace().isChildrenFirst()),
                 job.sessions(),
                 view::say);
     }

@@ -44,7 +44,8 @@ final class JobList {
             throws SQLException, InterruptedException {
         Script script;
         try {
-            script = retrying(run, () -> Script.check(change.task(), run.sessions()));
+            script = retrying(
+                    run, () -> Script.check(change.task(), change.pace().isChildrenFirst(), run.sessions()));
         } catch (Refusal refusal) {
             throw new IllegalArgumentException(refusal.getMessage() + "\n" + advice(refusal, command), refusal);
         }

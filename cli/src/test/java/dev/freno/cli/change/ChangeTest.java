@@ -31,6 +31,6 @@ class ChangeTest {
 
     private static Change change(Task task, String name) {
         Change.Guard guard = new Change.Guard(null, "", "", Duration.ZERO, List.of(), false, List.of(), null);
-        return new Change(task, name, guard, new Change.Pace(Duration.ZERO, Duration.ZERO, null, false));
+        return new Change(task, name, guard, new Change.Pace(Duration.ZERO, Duration.ZERO, null, false, false));
     }
 }

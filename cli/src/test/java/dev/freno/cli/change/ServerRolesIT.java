@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** The servers and sessions of a job on MariaDB. */
 class ServerRolesIT {
     /** Statements may take a second, and wait for a lock for half of one. */
-    static final Change.Pace PACE = new Change.Pace(Duration.ofMillis(50), Duration.ofMillis(500), null, false);
+    static final Change.Pace PACE = new Change.Pace(Duration.ofMillis(50), Duration.ofMillis(500), null, false, false);
 
     private final LabCluster lab = SharedLab.reset();
 

@@ -148,7 +148,7 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
                 "CREATE TABLE samples_1 PARTITION OF samples DEFAULT",
                 "CREATE TABLE old_samples (part INT, n INT)",
                 "INSERT INTO samples SELECT n % 2, n FROM numbers",
-"ANALYZE samples");
+                "ANALYZE samples");
         ChangeJob job = run(new Task.Delete("samples", "n % 3 > 0", "old_samples"));
 
         long moved = 0;

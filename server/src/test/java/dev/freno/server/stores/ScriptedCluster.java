@@ -283,6 +283,10 @@ final class ScriptedCluster implements AutoCloseable {
         return server;
     }
 
+    Db[] allServers() {
+        return servers.toArray(Db[]::new);
+    }
+
     /** Starts freno with these hosts, and expects that it allows writes. */
     void watch(Db... hosts) {
         listed = List.of(hosts);

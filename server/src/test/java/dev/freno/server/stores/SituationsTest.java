@@ -250,6 +250,18 @@ class SituationsTest {
         cluster.expectAllowed(CHANNEL_NOT_RESET);
     }
 
+    /** The relay wrote last and its source was read-only, so it counted as the primary although it was behind. */
+    @Test
+    void unconfirmedPromotion_whenALaggingRelayOutlastsASwitchover_refuses() {
+        second.changeSource(first.setReadOnly(false).startHeartbeat());
+        cluster.watch(first, second);
+        first.stopReplica();
+        primary.write();
+        demotePrimary();
+        cluster.interruptFreno();
+        cluster.expectTwoPossiblePrimaries(UNCONFIRMED_PROMOTION, primary, first);
+    }
+
     @Test
     void oldPrimaryReturns_refusesUntilItIsSkipped() {
         cluster.watch(primary, first, second);
@@ -267,6 +279,22 @@ class SituationsTest {
         cluster.skipHost(primary);
         cluster.expectAllowed();
         expectMeasured(second, first);
+    }
+
+    /** The old primary had written during an earlier outage of the new one, and so seemed to have replaced it. */
+    @Test
+    void oldPrimaryReturns_asAReplicaWithLostTransactions_allows() {
+        cluster.watch(primary, first, second);
+        first.shutDown();
+        cluster.pass(1_500);
+        first.start();
+        cluster.pass(2_500);
+        crashPrimaryWithAnUnreplicatedTransaction();
+        first.resetReplicaAll().takeWrites();
+        second.changeSource(first);
+        cluster.interruptFreno();
+        primary.start().setReadOnly(true).changeSource(first);
+        cluster.expectAllowed();
     }
 
     @Test
@@ -429,6 +457,18 @@ class SituationsTest {
         first.write();
         cluster.expectAllowed(WRITABLE_RELAY);
         expectMeasured(second, first);
+    }
+
+    /** The heartbeats during the outage made the relay a second primary, until somebody wrote to the true one. */
+    @Test
+    void writableRelay_afterARestartOfThePrimary_isStillARelay() {
+        cluster.addServer().changeSource(first.setReadOnly(false).startHeartbeat());
+        cluster.watch(cluster.allServers());
+        primary.shutDown();
+        cluster.pass(2_500);
+        primary.start().takeWrites();
+        cluster.interruptFreno();
+        cluster.expectAllowed(WRITABLE_RELAY);
     }
 
     /** The relay counted as the primary after each of its heartbeats: 200 with the replicas 46 s behind. */

@@ -29,13 +29,13 @@ record AbandonedChannels(StoreFacts store) {
                 && server.sources().stream().allMatch(channel -> isAbandoned(channel, server, replicas));
     }
 
-    /** Returns whether each source of a server is down or read-only, and is no relay for another server. */
+    /** Returns whether each source of a server is down or read-only, and is no relay for a primary further up. */
     boolean haveNoActiveSource(ServerFacts server) {
         return server.sources().stream().allMatch(channel -> {
             ServerFacts source = store.server(channel.address());
             return source != null
                     && (source.isUnreachable() || source.isKnownReadOnly())
-                    && isTopOfChain(source, server);
+                    && (isTopOfChain(source, server) || store.isBelow(source, server));
         });
     }
 
@@ -51,11 +51,10 @@ record AbandonedChannels(StoreFacts store) {
             return false;
         }
         if (source.isConnected()) {
-            Position sourcePosition = source.history().position();
-            boolean hasCaughtUp = sourcePosition != null && server.history().contains(sourcePosition);
+
             return !channel.isConnected()
-                    || (hasCaughtUp
-                            && (sawHandover(channel, server, source, replicas) || feedsOwnWrites(server, replicas)));
+                    || sawHandover(channel, server, source, replicas)
+                    || (hasCaughtUp(server, source) && feedsOwnWrites(server, replicas));
         }
         if (sawHandover(channel, server, source, replicas)) {
             return true;
@@ -91,6 +90,11 @@ record AbandonedChannels(StoreFacts store) {
                 && source.sources().stream().allMatch(channel -> store.leadsTo(channel, partner));
     }
 
+    private static boolean hasCaughtUp(ServerFacts server, ServerFacts source) {
+        Position sourcePosition = source.history().position();
+        return sourcePosition != null && server.history().contains(sourcePosition);
+    }
+
     /** Returns whether a replica has transactions that were written on the server itself. */
     private static boolean feedsOwnWrites(ServerFacts server, List<ServerFacts> replicas) {
         return replicas.stream()
@@ -106,7 +110,7 @@ record AbandonedChannels(StoreFacts store) {
             Source channel, ServerFacts server, ServerFacts source, List<ServerFacts> replicas) {
         long sourceActiveNanos = Math.max(
                 server.channelHistory().receivingNanos(), source.history().lastWriteNanos());
-        long earliestNanos = source.isKnownReadOnly()
+        long earliestNanos = source.isKnownReadOnly() && hasCaughtUp(server, source)
                 ? Math.max(ChannelHistory.NEVER, sourceActiveNanos - STATUS_DELAY_NANOS)
                 : sourceActiveNanos;
         return (!channel.isConnected() && server.channelHistory().changedNanos() > earliestNanos)

@@ -1,8 +1,6 @@
 package dev.freno.server.stores.topology;
 
-import dev.freno.core.store.InstanceKey;
 import dev.freno.server.stores.topology.ServerState.Source;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +34,7 @@ public record ChannelHistory(long receivingNanos, long changedNanos, long repoin
         return new ChannelHistory(
                 receiving,
                 nowNanos,
-                addresses(previous).containsAll(addresses(latest)) ? repointedNanos : nowNanos,
+                latest.sources().stream().allMatch(source -> hasSource(previous, source)) ? repointedNanos : nowNanos,
                 latest.sources().isEmpty() ? nowNanos : removedNanos);
     }
 
@@ -44,7 +42,12 @@ public record ChannelHistory(long receivingNanos, long changedNanos, long repoin
         return state.refusal() != null && state.sources().isEmpty();
     }
 
-    private static List<InstanceKey> addresses(ServerState state) {
-        return state.sources().stream().map(Source::address).toList();
+    /** A source that has moved to a new address is still the same source. */
+    private static boolean hasSource(ServerState state, Source source) {
+        return state.sources().stream()
+                .anyMatch(known -> known.address().equals(source.address())
+                        || (source.isReceiving()
+                                && !source.id().isEmpty()
+                                && known.id().equals(source.id())));
     }
 }

@@ -131,7 +131,9 @@ record FailoverDetector(StoreFacts store) {
             // A write that freno cannot explain matters only beside a server that would otherwise count as the primary.
             boolean isUnexplained =
                     server.isKnownReadOnly() && server.history().localWrites().kind() == LocalWrites.Kind.UNOBSERVED;
-            return isUnexplained ? Relation.NONE : byAge;
+            // A relay with a heartbeat writes last, too, when its source becomes read-only for a switchover.
+            boolean isBehindSource = other.isKnownReadOnly() && !hasAllOfOther && store.isBelow(server, other);
+            return isUnexplained || isBehindSource ? Relation.NONE : byAge;
         }
         if (store.isConfiguredPrimary(other)) {
             return Relation.NONE;
@@ -213,9 +215,21 @@ record FailoverDetector(StoreFacts store) {
             return true;
         }
         ServerFacts writer = findWriter(source);
-        return !writer.address().equals(replica.address())
-                && !(replica.history().localWrites().kind() == LocalWrites.Kind.AS_PRIMARY
-                        && replica.history().wroteAfterFailureOf(writer.history()));
+        return !writer.address().equals(replica.address()) && !wasPromotedDuringOutage(replica, writer);
+    }
+
+    /** A heartbeat that ran before the outage goes on during it, and shows a promotion only if replicas were moved. */
+    private boolean wasPromotedDuringOutage(ServerFacts server, ServerFacts formerPrimary) {
+        LocalWrites writes = server.history().localWrites();
+        boolean isDemoted =
+                server.isKnownReadOnly() || server.channelHistory().repointedNanos() > writes.lastWriteNanos();
+        return writes.kind() == LocalWrites.Kind.AS_PRIMARY
+                && !isDemoted
+                && server.history().wroteAfterFailureOf(formerPrimary.history())
+                && (!writes.wroteAsReplica()
+                        || store.directReplicasOf(server).stream()
+                                .anyMatch(replica -> replica.channelHistory().repointedNanos()
+                                        > formerPrimary.history().lostNanos()));
     }
 
     /** Returns the server at the top of a chain of replicas or, in a circle, the server that wrote last. */

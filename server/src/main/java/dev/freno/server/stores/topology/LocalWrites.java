@@ -14,14 +14,16 @@ import org.jspecify.annotations.Nullable;
  * @param kind the server's role during the writes that freno saw
  * @param needsReadOnlyCheck whether the replication status showed a write, and a position probe has yet to read
  *     {@code read_only}
+ * @param wroteAsReplica whether freno has ever seen a write while the server replicated from a writable primary
  */
 public record LocalWrites(
         @Nullable Position transactions,
         @Nullable Position errant,
         long lastWriteNanos,
         Kind kind,
-        boolean needsReadOnlyCheck) {
-    static final LocalWrites NONE = new LocalWrites(null, null, ChannelHistory.NEVER, Kind.NOT_SEEN, false);
+        boolean needsReadOnlyCheck,
+        boolean wroteAsReplica) {
+    static final LocalWrites NONE = new LocalWrites(null, null, ChannelHistory.NEVER, Kind.NOT_SEEN, false, false);
 
     /** The role of a server during its own writes. */
     public enum Kind {
@@ -63,41 +65,45 @@ public record LocalWrites(
         Position all = isComparable && !hasNewWrites ? transactions : latest;
         if (probe.isReplicating()) {
             Kind asReplica = hasNewWrites || kind == Kind.ERRANT ? Kind.ERRANT : Kind.NOT_SEEN;
-            return new LocalWrites(all, all, lastWriteNanos, asReplica, false);
+            return new LocalWrites(all, all, lastWriteNanos, asReplica, false, wroteAsReplica || hasNewWrites);
         }
         if (!hasNewWrites && !(needsReadOnlyCheck && probe.isReadOnly() != null)) {
-            return new LocalWrites(all, errant, lastWriteNanos, kind, needsReadOnlyCheck);
+            return with(all, lastWriteNanos, kind, needsReadOnlyCheck);
         }
         long writeNanos = isFirstOnConnection ? lastWriteNanos : probedNanos;
         if (Boolean.FALSE.equals(probe.wasReadOnly()) || Boolean.FALSE.equals(probe.isReadOnly())) {
-            return new LocalWrites(all, errant, writeNanos, Kind.AS_PRIMARY, false);
+            return with(all, writeNanos, Kind.AS_PRIMARY, false);
         }
         long nanos = probe.wasReadOnly() == null ? writeNanos : lastWriteNanos;
         if (kind == Kind.AS_PRIMARY) {
-            return new LocalWrites(all, errant, nanos, kind, probe.isReadOnly() == null);
+            return with(all, nanos, kind, probe.isReadOnly() == null);
         }
         if (isFirstOnConnection || probe.isLate()) {
-            return new LocalWrites(all, errant, writeNanos, Kind.UNOBSERVED, false);
+            return with(all, writeNanos, Kind.UNOBSERVED, false);
         }
         if (probe.isReadOnly() == null) {
-            return new LocalWrites(all, errant, nanos, kind, true);
+            return with(all, nanos, kind, true);
         }
         // During a failover, a first write may come from a brief promotion. Further writes show a heartbeat.
         return kind == Kind.NOT_SEEN && !probe.hasWritablePrimary()
-                ? new LocalWrites(all, errant, writeNanos, Kind.UNOBSERVED, false)
-                : new LocalWrites(all, errant, lastWriteNanos, Kind.ERRANT, false);
+                ? with(all, writeNanos, Kind.UNOBSERVED, false)
+                : with(all, lastWriteNanos, Kind.ERRANT, false);
+    }
+
+    private LocalWrites with(@Nullable Position all, long writeNanos, Kind latestKind, boolean isUnchecked) {
+        return new LocalWrites(all, errant, writeNanos, latestKind, isUnchecked, wroteAsReplica);
     }
 
     /** Returns the local writes after the connection was lost: a pending check of {@code read_only} comes too late. */
     LocalWrites recordOutage() {
         return needsReadOnlyCheck && kind == Kind.NOT_SEEN
-                ? new LocalWrites(transactions, errant, lastWriteNanos, Kind.UNOBSERVED, false)
+                ? with(transactions, lastWriteNanos, Kind.UNOBSERVED, false)
                 : this;
     }
 
     /** Returns the local writes after the binary log was reset: GTIDs start at 1 again, so the old ones are dropped. */
     LocalWrites recordLogReset() {
-        return new LocalWrites(null, null, lastWriteNanos, kind, false);
+        return new LocalWrites(null, null, lastWriteNanos, kind, false, wroteAsReplica);
     }
 
     /** Returns whether the server already had all of these GTIDs while it replicated from a writable primary. */

@@ -23,6 +23,7 @@ record Page(String chapter, String file, String label) {
             new Page("Start here", START, "What freno does"),
             new Page("Start here", "docs/start.md", "Quick start"),
             new Page("Write jobs", "docs/change.md", "Change many rows"),
+            new Page("Write jobs", "docs/change-guarantees.md", "Guarantees of a job"),
             new Page("Write jobs", "docs/logins.md", "Logins"),
             new Page("Write jobs", "docs/clients.md", "Ask from a job"),
             new Page("Write jobs", "docs/tools.md", "Queues and tools"),

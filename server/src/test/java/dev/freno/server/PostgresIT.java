@@ -466,6 +466,6 @@ class PostgresIT {
                 "what the old primary is",
                 LocalNode.SOON,
                 () -> host("lag", old.address()),
-                host -> host.toString().contains("another server took over"));
+                host -> host.toString().contains("does not replicate from the primary"));
     }
 }

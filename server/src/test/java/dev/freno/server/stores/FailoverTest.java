@@ -17,6 +17,7 @@ import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.MetricSpec.Ask;
 import dev.freno.server.net.Retry;
 import dev.freno.server.sources.StoreInventory.InventoryState;
+import dev.freno.server.stores.mysql.GtidSet;
 import dev.freno.server.stores.mysql.MariaDbPosition;
 import dev.freno.server.stores.postgresql.WalPosition;
 import dev.freno.server.stores.probe.ServerException;
@@ -766,6 +767,52 @@ class FailoverTest extends ThreeServers {
         assertThat(store.allows()).isTrue();
     }
 
+    /** After a restart of freno, a standby that was skipped and promoted for a drill counted as the primary. */
+    @Test
+    void lag_whenASkippedStandbyIsPromotedAndThePrimaryIsNotListed_isThatBehindThePrimary() {
+        setup.ask = Ask.ALL;
+        restart();
+        primary.term = new Term(true, 1, "c");
+        one.term = new Term(false, 1, "c");
+        two.follows().term = new Term(true, 2, "c");
+        two.position = Applied.of("p", 0).and("two", 1);
+        skip(two);
+        store.has(primary).lists(one, two).pass(Duration.ofSeconds(3));
+        assertThat(store.allows()).isTrue();
+        wrote(1);
+        store.pass(Duration.ofMillis(1_100));
+        refusesFor(Duration.ofSeconds(1));
+    }
+
+    /** Without GTIDs, Seconds_Behind_Source is 0 just after START REPLICA: one check was allowed. */
+    @Test
+    void lag_justAfterAChannelWithoutGtidsHasStarted_isNotWhatTheReplicaReports() {
+        setup.lag = ServerSettings.Lag.BY_POSITION_IF_POSSIBLE;
+        restart();
+        primary.position = gtids("id1:1-18");
+        one.position = GtidSet.ofMySql("", true);
+        one.sources = List.of(new Source(primary.address, primary.id, true, false));
+        one.hasNoNumber = FailureKind.REPLICATION_BROKEN;
+        store.has(primary).lists(one).pass(Duration.ofSeconds(3));
+        one.hasNoNumber = null;
+        refusesFor(MOMENT);
+        one.follows(primary);
+        refusesFor(Duration.ofSeconds(2));
+        store.pass(Duration.ofSeconds(2));
+        assertThat(store.allows())
+                .as("the positions stay incomparable, so the replica's value counts")
+                .isTrue();
+    }
+
+    /** The binary log of the primary alone had been reset: checks were allowed for a moment after freno started. */
+    @Test
+    void lag_ofAReplicaThatIsAheadOfItsPrimaryFromTheStart_isNotKnown() {
+        primary.position = gtids("id1:1-2");
+        one.position = gtids("id1:1-18");
+        store.has(primary).lists(one);
+        refusesFor(Duration.ofSeconds(2));
+    }
+
     /**
      * An operator skipped the primary while the one before it was down, which had led when it last answered: a yes,
      * although that one had no replica that was measured.
@@ -845,5 +892,8 @@ class FailoverTest extends ThreeServers {
         assertThat(failure()).isEqualTo(FailureKind.REPLICATION_BROKEN);
         assertThat(((Aggregate.Failed) lag()).failure().detail())
                 .isEqualTo("it is still on timeline 1, and its primary on 2");
+        assertThat(((Aggregate.Failed) lag()).failure().cause())
+                .as("the advice was for MySQL")
+                .isEqualTo(Cause.OLD_TIMELINE);
     }
 }

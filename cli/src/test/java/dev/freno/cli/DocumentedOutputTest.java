@@ -225,6 +225,7 @@ class DocumentedOutputTest {
                            {"Step": "metric", "Text": "replica-2:3306 is 2.71 s behind, the threshold is 1 s; asked 12 ms ago."},
                            {"Step": "hosts", "Text": "2 of 2 hosts count: replica-1:3306 is 0.02 s behind, asked 31 ms ago.\
                  replica-2:3306 is 2.71 s behind, asked 12 ms ago."},
+                           {"Step": "situation", "Text": "The situation is 'steady': writes go to primary:3306."},
                            {"Step": "inventory", "Text": "The hosts come from the configuration: 2, as of 2.3 s ago."}]}""".formatted(
                         Advice.of(Reason.THRESHOLD_EXCEEDED).plainRemedy()))) {
             return run(node, "explain", "--app", "archiver", "--store", "main1");

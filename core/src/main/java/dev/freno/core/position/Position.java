@@ -76,7 +76,9 @@ public interface Position {
         return null;
     }
 
-    /** Returns whether a replica at this position has skipped transactions without logging them for its own replicas. */
+    /**
+     * Returns whether a replica at this position has skipped transactions without logging them for its own replicas.
+     */
     default boolean omitsTransactions() {
         return false;
     }

@@ -74,13 +74,14 @@ public enum Cause {
             "End it with `select pg_terminate_backend(PID)`, or wait for it."),
     OLD_TIMELINE(
             "The standby is on an older timeline than its primary, as after a failover or a point-in-time recovery.",
-            "If this lasts longer than some seconds, see the standby's log. A standby that has passed the point at which"
-                    + " the timelines forked needs `pg_rewind` or a new `pg_basebackup`. Until then, jobs can go on"
+            "If this lasts longer than some seconds, see the standby's log. A standby that has passed the point"
+                    + " at which the timelines forked needs `pg_rewind` or a new `pg_basebackup`. Until then, jobs can go on"
                     + " without it: `freno skip-host`."),
     REPLACED(
-            "The server does not replicate from the primary, like an old primary after a failover, or a replica during a restore.",
-            "Until it is a replica again, jobs can go on without it: `freno skip-host`. But if your applications write to"
-                    + " this server, skip the other one."),
+            "The server does not replicate from the primary, like an old primary after a failover,"
+                    + " or a replica during a restore.",
+            "Until it is a replica again, jobs can go on without it: `freno skip-host`. But if your"
+                    + " applications write to this server, skip the other one."),
     TWO_POSSIBLE_PRIMARIES(
             "Either of the two servers that the text names may be the primary.",
             "Find out which one your applications write to, and leave the other one out with `freno skip-host`. If"

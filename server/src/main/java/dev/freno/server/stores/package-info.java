@@ -1,9 +1,11 @@
 /**
- * The stores at work. {@link dev.freno.server.stores.RunningStore} owns all that is known of one: its servers and their roles, their
- * readings, which hosts count, since when a host fails, and since when the store refuses writes. Everything has one lock, and its parts, such as
- * {@code Servers} and {@code StoreWatch}, are used with that lock held. {@code ServerLoop} talks to one server on a thread of its own: it asks
- * what the store wants to know, and hands over the answer. {@link dev.freno.server.stores.check.LiveStore} is all that a check looks at. What a kind
- * of servers is asked is behind {@link dev.freno.server.stores.probe.ServerSession}, in a package of its own below.
+ * The running stores. {@link dev.freno.server.stores.RunningStore} owns all state of one store: its servers and their
+ * roles, their readings, and which hosts count. That state has one lock, which is held whenever a part such as
+ * {@code Servers} is used.
+ *
+ * <p>A reading takes this way: {@code probe} runs a query on a server, with the SQL of {@code mysql} or
+ * {@code postgresql}. {@code topology} finds the server's primary, {@code lag} converts the two positions into seconds,
+ * and {@code check} publishes the result for checks. {@code report} describes the store for people.
  */
 @NullMarked
 package dev.freno.server.stores;

@@ -307,7 +307,9 @@ final class ScriptedCluster implements AutoCloseable {
         freno = started;
     }
 
-    /** Restarts freno or changes the leader, if the variant says so. Before that, only a leader's answers are checked. */
+    /**
+     * Restarts freno or changes the leader, if the variant says so. Before that, only a leader's answers are checked.
+     */
     void interruptFreno() {
         switch (variant.interruption()) {
             case NONE -> {}

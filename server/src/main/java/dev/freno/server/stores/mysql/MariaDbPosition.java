@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param writer the number of a primary that also replicates: the last transaction in its log may be one of the replica
  *     that is compared with it, and proves nothing of what it wrote itself. Empty for all other servers
  * @param isFiltered whether a replica leaves out tables: then it does not log all that it was sent
- * @param binlog the binary log of such a replica if it has {@code log_slave_updates}, which is all that its own replicas
- *     receive; null for all other servers
+ * @param binlog the binary log of such a replica if it has {@code log_slave_updates}, which is all that its own
+ *     replicas receive; null for all other servers
  */
 public record MariaDbPosition(
         Map<String, String> last,

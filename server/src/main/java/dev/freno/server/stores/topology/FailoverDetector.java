@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
  */
 record FailoverDetector(StoreFacts store) {
     /**
-     * Two servers that wrote within this time of each other both count as writing. It is longer than the usual heartbeat
-     * interval of one second, so that the result does not alternate with each heartbeat.
+     * Two servers that wrote within this time of each other both count as writing. It is longer than the usual
+     * heartbeat interval of one second, so that the result does not alternate with each heartbeat.
      */
     private static final long CONCURRENT_WRITES_NANOS = 3_000_000_000L;
 
@@ -164,8 +164,9 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /**
-     * Returns whether an operator removed the replication channels of a server after the last write of a former primary.
-     * The former primary can have more transactions, which the failover lost, and has not replaced that server.
+     * Returns whether an operator removed the replication channels of a server after the last write of a former
+     * primary. The former primary can have more transactions, which the failover lost, and has not replaced that
+     * server.
      */
     private static boolean wasPromotedAfter(ServerFacts promoted, ServerFacts former) {
         long removedNanos = promoted.channelHistory().removedNanos();

@@ -19,20 +19,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who follows whom in one store. The sources of a server, theirs, and so on lead to its primaries: those that follow
- * nobody, and those that follow each other in a circle. Of several primaries those count that take writes, if any does.
+ * The primaries of a store, and the primaries against which each replica is measured. They are found by following the
+ * replication channels upwards: a primary is a server without a source, or a member of a circle such as a master-master
+ * pair. Read-only primaries count only if no primary accepts writes.
  *
  * <p>Immutable.
  *
- * @param primariesOf for each server that can be behind, behind whom
- * @param primaries whom others follow in the end, each with its {@link ServerState#id}, which is empty until it is
- *     known
- * @param followed all servers that others name as their sources, also those that have not told anything yet
- * @param movedAddresses those at whose address freno reaches another server than the ones that follow it: it has to connect
- *     again
- * @param readOnly a primary, if none of them takes writes; null else
- * @param origins where all comes from that a server has: itself, and the ends of its way from source to source; only of
- *     a store with a cluster in which all replicate to each other
+ * @param primariesOf for each server that can lag, the primaries whose transactions it must apply
+ * @param primaries each primary with its {@link ServerState#id}, which is empty until the primary has answered
+ * @param followed the servers that freno probes even if the store does not list them, mostly replication sources
+ * @param movedAddresses the addresses at which freno reaches another server than the replicas do, and so must reconnect
+ * @param readOnly one of the primaries if none of them accepts writes; otherwise null
+ * @param origins for each server, the server itself and the primaries above it; empty unless the store has a Galera
+ *     cluster or a replication group
  */
 public record Roles(
         Map<InstanceKey, Set<InstanceKey>> primariesOf,
@@ -44,49 +43,48 @@ public record Roles(
     public static final Roles NONE = new Roles(Map.of(), Map.of(), Set.of(), Set.of(), null, Map.of());
 
     /**
-     * The roles of servers.
+     * Computes the roles of a store's servers.
      *
-     * @param states what each says
-     * @param listed those that the store lists
-     * @param readOnly the primaries that take no writes
-     * @param overtaken for each replica that takes writes and has written what its sources lack, those sources of which
-     *     it has everything and gets nothing: after a failover, the new primary may still name the old one
-     * @param configured the primary of all, null where the servers tell
-     * @param terms by cluster, a term that some server has had: who leads by an earlier one was replaced
+     * @param states the replication status of each server
+     * @param listed the servers that the store lists
+     * @param readOnly the servers that accept no writes
+     * @param replacedBy for each promoted server, the servers that it has replaced. They are treated as its replicas
+     * @param configured the value of {@code Primary}; null if it is not set
+     * @param terms the highest PostgreSQL timeline of each cluster; a primary on a lower timeline has been replaced
      */
     public static Roles of(
             Map<InstanceKey, ServerState> states,
             Set<InstanceKey> listed,
             Set<InstanceKey> readOnly,
-            Map<InstanceKey, Set<InstanceKey>> overtaken,
+            Map<InstanceKey, Set<InstanceKey>> replacedBy,
             @Nullable InstanceKey configured,
             Map<String, Long> terms) {
-        Roles told = configured == null ? TimelineRoles.roles(states, listed, readOnly, terms) : null;
-        if (told != null) {
-            return told;
+        Roles byTimeline = configured == null ? TimelineRoles.roles(states, listed, readOnly, terms) : null;
+        if (byTimeline != null) {
+            return byTimeline;
         }
         Map<String, InstanceKey> byId = byId(states, listed);
         Set<InstanceKey> followed = new HashSet<>(configured == null ? Set.of() : Set.of(configured));
         Map<InstanceKey, String> movedAddresses = findMovedAddresses(states);
-        if (configured != null && readOnly.contains(configured) && isAbandoned(configured, states)) {
+        if (configured != null && readOnly.contains(configured) && isBypassed(configured, states)) {
             movedAddresses.put(configured, "");
         }
         Map<InstanceKey, Set<InstanceKey>> sources = new HashMap<>();
         states.forEach((server, state) -> {
-            Set<InstanceKey> its = configured == null
+            Set<InstanceKey> upstream = configured == null
                     ? sources(state, states, byId, followed, movedAddresses)
-                    : isTheSame(state, states.get(configured)) ? new HashSet<>() : new HashSet<>(Set.of(configured));
+                    : isAliasOf(state, states.get(configured)) ? new HashSet<>() : new HashSet<>(Set.of(configured));
             if (configured != null) {
                 state.sources().stream()
                         .map(Source::address)
-                        .filter(overtaken::containsKey)
-                        .forEach(its::add);
+                        .filter(replacedBy::containsKey)
+                        .forEach(upstream::add);
             }
-            its.remove(server);
-            sources.put(server, its);
+            upstream.remove(server);
+            sources.put(server, upstream);
         });
-        overtaken.forEach((writer, former) -> former.forEach(old -> {
-            if (sources.computeIfPresent(old, (key, its) -> with(writer, its)) != null) {
+        replacedBy.forEach((writer, former) -> former.forEach(old -> {
+            if (sources.computeIfPresent(old, (key, upstream) -> with(writer, upstream)) != null) {
                 followed.add(writer);
             }
         }));
@@ -94,9 +92,9 @@ public record Roles(
         Map<InstanceKey, Set<InstanceKey>> ends = new HashMap<>();
         Map<InstanceKey, String> primaries = new HashMap<>();
         for (InstanceKey server : states.keySet()) {
-            Set<InstanceKey> its = ends(server, asSeenBy(server, sources, states), overtaken.keySet());
-            ends.put(server, its);
-            its.forEach(primary -> primaries.put(primary, id(states.get(primary))));
+            Set<InstanceKey> upstream = primariesAbove(server, asSeenBy(server, sources, states), replacedBy.keySet());
+            ends.put(server, upstream);
+            upstream.forEach(primary -> primaries.put(primary, id(states.get(primary))));
         }
         if (configured != null && !states.isEmpty()) {
             primaries.put(configured, id(states.get(configured)));
@@ -104,38 +102,39 @@ public record Roles(
         Set<InstanceKey> writers = primaries.keySet().stream()
                 .filter(primary -> !readOnly.contains(primary))
                 .collect(Collectors.toUnmodifiableSet());
-        InstanceKey locked = writers.isEmpty()
+        InstanceKey readOnlyPrimary = writers.isEmpty()
                 ? primaries.keySet().stream()
                         // A replaced primary counts as read-only even if it is not, so its successor is named.
-                        .min(Comparator.comparing((InstanceKey primary) -> !overtaken.containsKey(primary))
+                        .min(Comparator.comparing((InstanceKey primary) -> !replacedBy.containsKey(primary))
                                 .thenComparing(Comparator.naturalOrder()))
                         .orElse(null)
                 : null;
 
-        // A primary may be listed by a name that is not the one by which the others follow it.
-        List<ServerState> leading = primaries.keySet().stream()
+        // The store may list a primary by another address than the one in its replicas' channels.
+        List<ServerState> primaryStates = primaries.keySet().stream()
                 .filter(primary -> !movedAddresses.containsKey(primary))
                 .flatMap(primary -> Stream.ofNullable(states.get(primary)))
                 .toList();
         states.forEach((server, state) -> {
-            if (Set.of().equals(ends.get(server)) && leading.stream().anyMatch(state::isOfTheSameAs)) {
+            if (Set.of().equals(ends.get(server)) && primaryStates.stream().anyMatch(state::isOfTheSameAs)) {
                 primaries.put(server, state.id());
             }
         });
         Map<InstanceKey, Set<InstanceKey>> primariesOf = new HashMap<>();
-        ends.forEach((server, its) -> {
+        ends.forEach((server, upstream) -> {
             ServerState state = Objects.requireNonNull(states.get(server));
-            // Nodes of a cluster often have one number, and a silent one is not another name of those that answer.
-            boolean isSilentNode = state.view() != null && state.refusal() != null;
-            boolean writes = primaries.containsKey(server) && !readOnly.contains(server) && !isSilentNode;
-            Set<InstanceKey> counted = its.stream().filter(writers::contains).collect(Collectors.toUnmodifiableSet());
-            if (counted.isEmpty() && !writes && (!its.isEmpty() || primaries.containsKey(server))) {
-                // After a failover it may still follow the old primary, or be that: it lacks what the new one writes.
-                // A node of a cluster can be compared with other nodes only.
+            // Galera nodes often share a server_id, so an unreachable node is not an alias of a live one.
+            boolean isUnreachableNode = state.view() != null && state.refusal() != null;
+            boolean writes = primaries.containsKey(server) && !readOnly.contains(server) && !isUnreachableNode;
+            Set<InstanceKey> counted =
+                    upstream.stream().filter(writers::contains).collect(Collectors.toUnmodifiableSet());
+            if (counted.isEmpty() && !writes && (!upstream.isEmpty() || primaries.containsKey(server))) {
+                // After a failover, the old primary and its replicas are measured against the new primary.
+                // The position of a cluster node can be compared only with that of another node.
                 Set<InstanceKey> ahead = writers.stream()
                         .filter(writer -> !countsWithinCluster(state) || isNode(states.get(writer)))
                         .collect(Collectors.toUnmodifiableSet());
-                counted = (ahead.isEmpty() ? its : ahead)
+                counted = (ahead.isEmpty() ? upstream : ahead)
                         .stream().filter(primary -> !primary.equals(server)).collect(Collectors.toUnmodifiableSet());
             }
             if (!counted.isEmpty()) {
@@ -147,12 +146,12 @@ public record Roles(
                 Map.copyOf(primaries),
                 Set.copyOf(followed),
                 Set.copyOf(movedAddresses.keySet()),
-                locked,
+                readOnlyPrimary,
                 states.values().stream().anyMatch(state -> state.view() != null) ? origins(states, byId) : Map.of());
     }
 
-    /** Whether a server that follows nobody is the configured primary, which may be the name of a service. */
-    private static boolean isTheSame(ServerState state, @Nullable ServerState primary) {
+    /** Returns whether a server without a source is the one that {@code Primary} names by a service address. */
+    private static boolean isAliasOf(ServerState state, @Nullable ServerState primary) {
         return primary != null
                 && state.isOfTheSameAs(primary)
                 && state.refusal() == null
@@ -167,12 +166,12 @@ public record Roles(
         states.forEach((server, state) -> sources.put(server, sources(state, states, byId, new HashSet<>(), Map.of())));
         Map<InstanceKey, Set<InstanceKey>> origins = new HashMap<>();
         for (InstanceKey server : states.keySet()) {
-            Set<InstanceKey> its = ends(server, sources, Set.of());
-            its.add(server);
-            // One server may be known by several names.
+            Set<InstanceKey> upstream = primariesAbove(server, sources, Set.of());
+            upstream.add(server);
+            // One server may have several addresses.
             origins.put(
                     server,
-                    its.stream()
+                    upstream.stream()
                             .map(origin -> byId.getOrDefault(id(states.get(origin)), origin))
                             .collect(Collectors.toUnmodifiableSet()));
         }
@@ -180,9 +179,9 @@ public record Roles(
     }
 
     /**
-     * The addresses at which freno reaches another server than those that follow it: an address has moved, and a
-     * connection stayed. One that follows others in turn leads to the right primary all the same. Each with the id of
-     * the server that its followers reach there.
+     * Returns the addresses at which freno reaches another server than the replicas do, each with the id of the server
+     * that the replicas reach. If the server that freno reaches is a replica, its channel still leads to the right
+     * primary, and the address is not returned.
      */
     private static Map<InstanceKey, String> findMovedAddresses(Map<InstanceKey, ServerState> states) {
         Map<InstanceKey, String> movedAddresses = new HashMap<>();
@@ -194,7 +193,7 @@ public record Roles(
                         || (reached != null
                                 && source.isAnotherThan(reached)
                                 && reached.sources().stream()
-                                        .allMatch(its -> its.address().equals(source.address())))) {
+                                        .allMatch(channel -> channel.address().equals(source.address())))) {
                     movedAddresses.merge(source.address(), source.id(), (some, other) -> some.isEmpty() ? other : some);
                 }
             }
@@ -203,10 +202,9 @@ public record Roles(
     }
 
     /**
-     * Whether all that say from whom they replicate name another server: this one may have been replaced, and its
-     * address moved.
+     * Returns whether every running channel leads to another server than the one that freno reaches as the primary.
      */
-    private static boolean isAbandoned(InstanceKey primary, Map<InstanceKey, ServerState> states) {
+    private static boolean isBypassed(InstanceKey primary, Map<InstanceKey, ServerState> states) {
         ServerState reached = states.get(primary);
         List<Source> current = states.values().stream()
                 .flatMap(state -> state.sources().stream())
@@ -222,7 +220,8 @@ public record Roles(
     }
 
     /**
-     * Those that are listed come first. People give the same number to servers that have nothing to do with each other.
+     * Returns the address of each server id, preferring listed addresses. An id that several listed servers share is
+     * left out, because unrelated servers often have the same {@code server_id}.
      */
     private static Map<String, InstanceKey> byId(Map<InstanceKey, ServerState> states, Set<InstanceKey> listed) {
         Map<String, InstanceKey> byId = new HashMap<>();
@@ -248,35 +247,35 @@ public record Roles(
         for (Source source : state.sources()) {
             InstanceKey address = source.address();
             followed.add(address);
-            // Without a connection the id may be that of the source before, or empty. Others may be connected now.
+            // A stopped channel may show the id of an earlier source, so the id in a running channel is preferred.
             String latest = movedAddresses.getOrDefault(address, "");
             String id = source.isConnected() && (source.isReceiving() || latest.isEmpty()) ? source.id() : latest;
             if (movedAddresses.containsKey(address) || (source.isConnected() && !states.containsKey(address))) {
-                // Freno may know it by another name, or reach it only by that.
+                // freno may reach the source only at another address than the replica does.
                 sources.add(byId.getOrDefault(id, address));
             } else if (states.containsKey(address) || !anyConnected) {
-                // Else it is a channel that was set up once and never used, which says nothing about the others.
+                // Beside a channel in use, a channel that was never started counts only if its source answers.
                 sources.add(address);
             }
         }
         View view = state.view();
         if (view != null && !view.cluster().isEmpty() && state.refusal() == null) {
-            Set<InstanceKey> silent = new HashSet<>();
+            Set<InstanceKey> unreachable = new HashSet<>();
             states.forEach((server, other) -> {
                 if (other.isIn(view.cluster())) {
-                    (other.refusal() == null ? sources : silent).add(server);
+                    (other.refusal() == null ? sources : unreachable).add(server);
                 }
             });
             if (sources.size() < view.nodes()) {
-                sources.addAll(silent);
+                sources.addAll(unreachable);
             }
         }
         return sources;
     }
 
     /**
-     * The sources as they count for one server. A node of a cluster is compared only with the other nodes, and they
-     * with what they replicate from outside: so for a node, the others follow nobody.
+     * Returns the sources that count for one server. A cluster node is compared only with the other nodes, so their
+     * own sources are hidden from it. A source outside of the cluster counts only for the node that replicates from it.
      */
     private static Map<InstanceKey, Set<InstanceKey>> asSeenBy(
             InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources, Map<InstanceKey, ServerState> states) {
@@ -307,21 +306,21 @@ public record Roles(
         return all;
     }
 
-    /** Where the way from source to source ends, and who else on it writes. */
-    private static Set<InstanceKey> ends(
+    /** Returns the primaries above a server: sources without a source, members of a circle, and promoted servers. */
+    private static Set<InstanceKey> primariesAbove(
             InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources, Set<InstanceKey> writers) {
         Set<InstanceKey> ends = new HashSet<>();
-        for (InstanceKey above : above(server, sources)) {
+        for (InstanceKey above : allSourcesOf(server, sources)) {
             boolean writes = sources.getOrDefault(above, Set.of()).isEmpty() || writers.contains(above);
-            if (!above.equals(server) && (writes || above(above, sources).contains(above))) {
+            if (!above.equals(server) && (writes || allSourcesOf(above, sources).contains(above))) {
                 ends.add(above);
             }
         }
         return ends;
     }
 
-    /** The sources of a server, theirs, and so on. */
-    private static Set<InstanceKey> above(InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources) {
+    /** Returns the direct and indirect replication sources of a server. */
+    private static Set<InstanceKey> allSourcesOf(InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources) {
         Set<InstanceKey> above = new HashSet<>();
         Deque<InstanceKey> left = new ArrayDeque<>(List.of(server));
         while (!left.isEmpty()) {
@@ -341,7 +340,7 @@ public record Roles(
         return new Roles(primariesOf, primaries, Set.copyOf(all), movedAddresses, readOnly, origins);
     }
 
-    /** Whether one of two servers gets what the other writes, or both get the same. */
+    /** Returns whether one of two servers replicates from the other, or both replicate from the same primary. */
     public boolean areTogether(InstanceKey one, InstanceKey other) {
         return !Collections.disjoint(origins.getOrDefault(one, Set.of()), origins.getOrDefault(other, Set.of()));
     }
@@ -350,23 +349,21 @@ public record Roles(
         return primaries.containsKey(server);
     }
 
-    /** Whether it is a primary that follows no other one. */
+    /** Returns whether a server is a primary that need not apply the writes of another primary. */
     public boolean isPurePrimary(InstanceKey server) {
         return isPrimary(server) && !primariesOf.containsKey(server);
     }
 
-    /**
-     * Whether the only news is whom some servers follow of which that was not known before, and which nobody follows.
-     */
+    /** Returns whether these roles differ from earlier ones only by further replicas, so that all lags stay valid. */
     public boolean onlyAddsTo(Roles before) {
         return primaries.equals(before.primaries)
                 && primaries.keySet().stream().allMatch(server -> isPurePrimary(server) == before.isPurePrimary(server))
                 && Objects.equals(readOnly, before.readOnly)
                 && before.primariesOf.entrySet().stream()
-                        .allMatch(known -> known.getValue().equals(primariesOf.get(known.getKey())));
+                        .allMatch(replica -> replica.getValue().equals(primariesOf.get(replica.getKey())));
     }
 
-    /** Whether a primary of now is this one of before. */
+    /** Returns whether a present primary is the same server as a primary of the earlier roles. */
     public boolean isSame(InstanceKey old, Roles before, InstanceKey primary) {
         String id = before.primaries.getOrDefault(old, "");
         return id.isEmpty() ? old.equals(primary) : id.equals(primaries.get(primary));

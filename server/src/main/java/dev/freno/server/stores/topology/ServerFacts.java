@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 public interface ServerFacts {
     InstanceKey address();
 
-    /** Returns the last replication status, which outlives the connection; null if the server has never reported one. */
+    /**
+     * Returns the last replication status, which outlives the connection; null if the server has never reported one.
+     */
     @Nullable ServerState state();
 
     /** Returns {@code read_only} as of the last position probe; null if the server's position is not probed. */
@@ -29,10 +31,15 @@ public interface ServerFacts {
     /** Returns why freno has no connection to the server; null while it has one. */
     @Nullable Failure failure();
 
-    /** Returns whether the server's machine refuses TCP connections. Unlike a timeout, this shows that the server is down. */
+    /**
+     * Returns whether the server's machine refuses TCP connections. Unlike a timeout, this shows that the server is
+     * down.
+     */
     boolean isStopped();
 
-    /** Returns whether the server has a binary log without GTIDs, which does not show where a transaction was written. */
+    /**
+     * Returns whether the server has a binary log without GTIDs, which does not show where a transaction was written.
+     */
     boolean logsWithoutGtids();
 
     default boolean isConnected() {
@@ -82,12 +89,17 @@ public interface ServerFacts {
         return state == null ? null : state.view();
     }
 
-    /** Returns whether the id identifies the server. The nodes of a Galera cluster often share one {@code server_id}. */
+    /**
+     * Returns whether the id identifies the server. The nodes of a Galera cluster often share one {@code server_id}.
+     */
     default boolean hasUniqueServerId() {
         return !id().isEmpty() && view() == null;
     }
 
-    /** Returns whether this is a MySQL or MariaDB server outside of a cluster: only such servers need failover detection. */
+    /**
+     * Returns whether this is a MySQL or MariaDB server outside of a cluster: only such servers need failover
+     * detection.
+     */
     default boolean usesClassicReplication() {
         ServerState state = state();
         return state != null && state.term() == null && hasUniqueServerId();
@@ -108,8 +120,8 @@ public interface ServerFacts {
     }
 
     /**
-     * Returns whether the server is a cluster node that has been shut down. Such a node accepts no writes, and the other
-     * nodes have all of its transactions.
+     * Returns whether the server is a cluster node that has been shut down. Such a node accepts no writes, and the
+     * other nodes have all of its transactions.
      */
     default boolean isStoppedClusterNode() {
         return isStopped() && view() != null;

@@ -10,20 +10,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server says of its replication.
+ * The replication status that a server reports, in the same terms for MySQL, MariaDB and PostgreSQL.
  *
- * @param id by which those who follow it name it, beside its address; empty for none
- * @param machine where it runs, as it says itself; empty where no two servers have the same {@code id}
- * @param sources whom it follows; none for a primary, and for a replica that has lost its replication
- * @param applied how far it has come; null if it does not tell, or follows nobody
- * @param hasOwnSignal whether it knows better than its position how far behind it is
- * @param note what may hold it up; null for nothing
- * @param refusal why it does not tell whom it follows, with the reason as {@code note}; null if it does
- * @param term of a server that knows by itself whether it leads; null where that shows only in who follows whom
- * @param written what it tells as a primary, where one answer has all of that; null where it has to be asked
- * @param view what it says of the cluster in which all replicate to each other; null for none, or where it does not
- *     tell
- * @param standbys how many servers it feeds, if it knows that by itself; else 0
+ * @param id the id by which replicas identify the server, such as {@code server_uuid}; empty if it has none
+ * @param machine the host name that the server reports, which distinguishes two servers with one id; may be empty
+ * @param sources the server's replication channels; none for a primary, or after {@code RESET REPLICA ALL}
+ * @param applied the transactions that the server has applied; null if it has no source, or does not report them
+ * @param hasOwnSignal whether the server's own lag value is better than its position, as on Amazon Aurora
+ * @param note what may delay the replication, such as a stopped applier; null for nothing
+ * @param refusal the kind of error if the status could not be read, with the reason in {@code note}; else null
+ * @param term the timeline and role of a PostgreSQL server; null for MySQL and MariaDB
+ * @param written a primary's position, if the same query returns it; null if that needs a position probe
+ * @param view the server's view of its Galera cluster or replication group; null if it belongs to none
+ * @param standbys the number of standbys that a PostgreSQL primary reports; 0 for all other servers
  */
 public record ServerState(
         String id,
@@ -37,7 +36,7 @@ public record ServerState(
         @Nullable LatestWrite written,
         @Nullable View view,
         int standbys) {
-    /** Of a server whose {@code id} is its own alone. */
+    /** Creates the status of a server whose id is unique without the name of its machine. */
     public ServerState(
             String id,
             List<Source> sources,
@@ -51,7 +50,7 @@ public record ServerState(
         this(id, "", sources, applied, hasOwnSignal, note, refusal, term, written, view, 0);
     }
 
-    /** Of a server that does not know whether it leads. */
+    /** Creates the status of a MySQL or MariaDB server that belongs to no cluster. */
     public ServerState(
             String id, List<Source> sources, @Nullable Position applied, boolean hasOwnSignal, @Nullable Note note) {
         this(id, sources, applied, hasOwnSignal, note, null, null, null, null);
@@ -61,40 +60,44 @@ public record ServerState(
         sources = List.copyOf(sources);
     }
 
-    /** Of a server that does not tell whom it follows, and why. */
+    /** Creates the status of a server that answered the probe with an error, such as a missing privilege. */
     public static ServerState refusing(String id, FailureKind refusal, Note why) {
         return new ServerState(id, List.of(), null, false, why, refusal, null, null, null);
     }
 
-    /** Why it does not tell whom it follows, as a reading of each metric for which it has to. */
+    /** Returns the error of the probe as a reading, for each metric that needs the replication status. */
     public Failure refused(long atNanos) {
         return new Failure(
                 Objects.requireNonNull(refusal, "it refuses"), Objects.requireNonNull(note, "it says why"), atNanos);
     }
 
-    /** The same server, which has come this far since. */
+    /** Returns this status with a newer applied position. */
     public ServerState at(Position latest) {
         return new ServerState(
                 id, machine, sources, latest, hasOwnSignal, note, refusal, term, written, view, standbys);
     }
 
-    /** The same server, which says this of its cluster. */
-    public ServerState in(@Nullable View told) {
+    /** Returns this status with the server's view of its cluster. */
+    public ServerState in(@Nullable View clusterView) {
         return new ServerState(
-                id, machine, sources, applied, hasOwnSignal, note, refusal, term, written, told, standbys);
+                id, machine, sources, applied, hasOwnSignal, note, refusal, term, written, clusterView, standbys);
     }
 
-    /** The same server, which says that it runs there. */
-    public ServerState on(String where) {
-        return new ServerState(id, where, sources, applied, hasOwnSignal, note, refusal, term, written, view, standbys);
+    /** Returns this status with the name of the server's machine. */
+    public ServerState on(String machineName) {
+        return new ServerState(
+                id, machineName, sources, applied, hasOwnSignal, note, refusal, term, written, view, standbys);
     }
 
-    /** The same server, which feeds so many others. */
+    /** Returns this status with the number of standbys that the server reports. */
     public ServerState feeding(int others) {
         return new ServerState(id, machine, sources, applied, hasOwnSignal, note, refusal, term, written, view, others);
     }
 
-    /** What still counts when it does not answer any more: a node of a cluster may have left the others since. */
+    /**
+     * Returns the part of this status that stays valid while the server is unreachable. A cluster node keeps only its
+     * identity and its view, because it may have left the cluster since.
+     */
     public ServerState whileUnreachable() {
         return view == null
                 ? this
@@ -103,14 +106,14 @@ public record ServerState(
                         .in(view);
     }
 
-    /** Who a server is, whatever its address. */
+    /** The identity of a server, which stays the same at each of its addresses. */
     public record ServerId(String id, String machine) {}
 
     public ServerId who() {
         return new ServerId(id, machine);
     }
 
-    /** Whether both are of one server, which can have several addresses. */
+    /** Returns whether both statuses come from one server, which can have several addresses. */
     public boolean isOfTheSameAs(ServerState other) {
         return !id.isEmpty() && who().equals(other.who());
     }
@@ -136,7 +139,10 @@ public record ServerState(
         return new ServerState(id, machine, sources, null, false, null, refusal, term, null, view, 0);
     }
 
-    /** Whether this is another server than the one before it at its address, and none that follows the same primary. */
+    /**
+     * Returns whether this server belongs to another database than the server that had its address before. A rebuilt
+     * replica has a new id, but the same source, and so belongs to the same database.
+     */
     public boolean isOfAnotherDatabaseThan(ServerState before) {
         if (id.isEmpty() || before.id.isEmpty() || id.equals(before.id)) {
             return false;
@@ -144,14 +150,16 @@ public record ServerState(
         return (term != null && before.term != null)
                 ? !term.cluster.equals(before.term.cluster)
                 : sources.stream()
-                        .noneMatch(mine -> before.sources.stream()
-                                .anyMatch(its -> its.address.equals(mine.address)
-                                        || (!its.id.isEmpty() && its.id.equals(mine.id))));
+                        .noneMatch(channel -> before.sources.stream()
+                                .anyMatch(earlier -> earlier.address.equals(channel.address)
+                                        || (!earlier.id.isEmpty() && earlier.id.equals(channel.id))));
     }
 
-    /** Whether it takes part in this cluster, whose nodes do not say where the others are. */
-    public boolean isIn(String nameless) {
-        return view != null && view.cluster.equals(nameless);
+    /**
+     * Returns whether the server is a node of the named cluster, whose nodes do not report each other's addresses.
+     */
+    public boolean isIn(String clusterId) {
+        return view != null && view.cluster.equals(clusterId);
     }
 
     public boolean leads() {
@@ -159,65 +167,64 @@ public record ServerState(
     }
 
     /**
-     * The nodes of a cluster that replicate to each other, as one of them sees them.
+     * A Galera cluster or a replication group, as one of its nodes reports it.
      *
-     * @param size how many they are with itself; 0 if it takes no part, and no writes either
-     * @param arbitrators how many of them have no data
-     * @param cluster what all of them call their cluster, where they do not say at which addresses they are; empty
-     *     where they do
-     * @param node what this one is called in it, by which address whatever it is asked
+     * @param size the number of members, including this node; 0 if the node has left the cluster and accepts no writes
+     * @param arbitrators the number of members without data, such as {@code garbd}
+     * @param cluster the cluster's id if its nodes do not report each other's addresses; otherwise empty
+     * @param node this node's id within the cluster, which is the same at each of the node's addresses
      */
     public record View(int size, int arbitrators, String cluster, String node) {
         public static final View OUTSIDE = new View(0);
 
-        /** Of a node that says at which addresses the others are. */
+        /** Creates the view of a node that reports the addresses of the other nodes. */
         public View(int size) {
             this(size, 0, "", "");
         }
 
-        /** How many have data. */
+        /** Returns the number of members that have data. */
         public int nodes() {
             return size - arbitrators;
         }
     }
 
     /**
-     * Who writes: of several servers that lead, the one of the highest term. The others have not noticed yet that they
-     * were replaced.
+     * The timeline and role of a PostgreSQL server. Of several primaries, the one on the highest timeline is the
+     * present one, because each promotion starts a new timeline.
      *
-     * @param number of one that follows, that of the leader from which it has what it has
-     * @param cluster within which numbers can be compared: servers of one origin have the same
+     * @param leads whether the server is a primary, that is, not in recovery
+     * @param number the timeline that a primary writes, or that a standby replays
+     * @param cluster the system identifier; timelines can be compared only within one cluster
      */
     public record Term(boolean leads, long number, String cluster) {
-        /** Whether a server of this term can have what it has from one of that term. */
+        /** Returns whether a standby on this timeline can have received its WAL from the other server. */
         boolean canFollow(Term other) {
             return cluster.equals(other.cluster) && (!other.leads || number <= other.number);
         }
     }
 
     /**
-     * A server that another one follows.
+     * A replication channel of a replica.
      *
-     * @param address as the follower knows it
-     * @param id the {@link ServerState#id} of that server; empty if it is not known
-     * @param isConnected whether anything was ever to come from it: a channel that was set up and never used does not
-     *     count
-     * @param isReceiving whether there is a connection to it now, so that {@code id} is that of the server behind it
+     * @param address the source's address as the replica has it, which need not be the address that freno uses
+     * @param id the source's {@link ServerState#id}; empty if the replica does not report it
+     * @param isConnected false if the channel was never started, or was cleared by {@code RESET REPLICA}
+     * @param isReceiving whether the channel is connected now; only then is {@code id} sure to be up to date
      */
     public record Source(InstanceKey address, String id, boolean isConnected, boolean isReceiving) {
-        /** One that has a connection if anything was ever to come from it. */
+        /** Creates a channel that is either connected now, or was never started. */
         public Source(InstanceKey address, String id, boolean isConnected) {
             this(address, id, isConnected, isConnected);
         }
 
         /**
-         * Whether freno reaches another server at this address than the follower does: an address can move to another
-         * server while connections stay with the old one. Nodes of a cluster have the same changes, whichever answers.
+         * Returns whether freno reaches another server at this address than the replica does. That happens when a
+         * virtual IP address moves while old connections stay open. It does not matter which node of a cluster answers.
          *
-         * @param reached what the server says that freno reaches there
+         * @param reached the status of the server that freno reaches at the address
          */
         public boolean isAnotherThan(ServerState reached) {
-            // MySQL's UUIDs cannot be compared with the numbers that MariaDB has.
+            // A server_uuid of MySQL cannot be compared with a server_id of MariaDB.
             return isReceiving
                     && reached.view == null
                     && !id.isEmpty()

@@ -3,8 +3,8 @@ package dev.freno.server.stores.topology;
 import java.util.Locale;
 
 /**
- * The replication situations that freno supports. {@code docs/mysql.md} has a row for each, with freno's answer and what
- * the operator does, and {@code freno explain} shows the present one.
+ * The replication situations that freno supports. {@code docs/mysql.md} has a row for each, with freno's answer and
+ * what the operator does, and {@code freno explain} shows the present one.
  */
 public enum Situation {
     /** Each replica has a chain of replication channels to a primary that accepts writes. */

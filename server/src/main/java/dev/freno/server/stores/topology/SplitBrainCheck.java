@@ -19,17 +19,18 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
     private static final int NO_CLUSTER = Integer.MAX_VALUE;
 
     /**
-     * Why a server may lack what others write, as a sentence; null if it does not, or if there is no cluster.
+     * Returns why a server may lack the writes of another part of its cluster, as a part of a sentence; null if it
+     * cannot, or if there is no cluster.
      *
-     * @param above its primaries
+     * @param above the server's primaries
      */
     public @Nullable String findDoubt(InstanceKey server, Set<InstanceKey> above) {
         View view = view(server);
-        String miscount = view == null || view.cluster().isEmpty() ? null : miscount(view.cluster());
+        String miscount = view == null || view.cluster().isEmpty() ? null : findMiscount(view.cluster());
         if (miscount != null) {
             return miscount;
         }
-        InstanceKey apart = apart(server, above);
+        InstanceKey apart = findServerInOtherPart(server, above);
         return apart == null
                 ? null
                 : "it does not get what " + apart + " may write, since they are not together in a cluster:"
@@ -46,47 +47,50 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
         return view == null ? NO_CLUSTER : view.size();
     }
 
-    private @Nullable InstanceKey apart(InstanceKey server, Set<InstanceKey> above) {
-        int together = size(server);
+    private @Nullable InstanceKey findServerInOtherPart(InstanceKey server, Set<InstanceKey> above) {
+        int partSize = size(server);
         for (InstanceKey primary : above) {
-            together = Math.min(together, size(primary));
+            partSize = Math.min(partSize, size(primary));
         }
-        if (together == NO_CLUSTER) {
+        if (partSize == NO_CLUSTER) {
             return null;
         }
         Set<InstanceKey> others = new TreeSet<>(store.hosts());
-        store.servers().forEach((known, facts) -> {
+        store.servers().forEach((address, facts) -> {
             if (facts.state() != null) {
-                others.add(known);
+                others.add(address);
             }
         });
         others.remove(server);
-        List<InstanceKey> silent = new ArrayList<>();
+        List<InstanceKey> unreachable = new ArrayList<>();
         for (InstanceKey other : others) {
             ServerFacts facts = store.servers().get(other);
-            boolean tells = facts != null && facts.reportsReplicationStatus();
-            boolean isNode = tells ? view(other) != null : store.listed().contains(other);
-            // One that is alone says the same whether the others have left it or never knew it: it has to know of all.
-            boolean counts = isNode || (together <= 1 && (facts != null || above.isEmpty()));
+            boolean hasStatus = facts != null && facts.reportsReplicationStatus();
+            boolean isNode = hasStatus ? view(other) != null : store.listed().contains(other);
+            // A lone node reports the same size after a partition as in a cluster of one, so every host matters.
+            boolean counts = isNode || (partSize <= 1 && (facts != null || above.isEmpty()));
             if (!counts || (facts != null && facts.isStopped())) {
                 continue;
             }
             boolean isTogether = roles.areTogether(server, other);
-            if (facts != null && facts.failure() == null && tells) {
+            if (facts != null && facts.failure() == null && hasStatus) {
                 if (!isTogether && !View.OUTSIDE.equals(facts.view())) {
                     return other;
                 }
-            } else if (!tells || view(other) != null || !isTogether) {
-                // Not one that was a replica at last: it writes nothing of its own.
-                silent.add(other);
+            } else if (!hasStatus || view(other) != null || !isTogether) {
+                // An unreachable server that was last seen as a replica of this part writes nothing itself.
+                unreachable.add(other);
             }
         }
-        // Fewer than those that are together have no quorum, unless somebody has made them go on.
-        return silent.isEmpty() || silent.size() < together ? null : silent.getFirst();
+        // A smaller part has no quorum, and accepts no writes unless an operator bootstraps it.
+        return unreachable.isEmpty() || unreachable.size() < partSize ? null : unreachable.getFirst();
     }
 
-    /** Why the nodes of a cluster that do not say where the others are cannot be all there are of it; null if they can. */
-    private @Nullable String miscount(String cluster) {
+    /**
+     * Returns why the nodes that answer do not add up to the cluster size that they report; null if they do. This is
+     * for clusters whose nodes do not report each other's addresses.
+     */
+    private @Nullable String findMiscount(String cluster) {
         int size = 0;
         Set<String> nodes = new HashSet<>();
         for (Map.Entry<InstanceKey, ? extends ServerFacts> each :
@@ -95,7 +99,7 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
             View view = state == null ? null : state.view();
             if (state != null && view != null && state.isIn(cluster) && state.refusal() == null) {
                 size = Math.max(size, view.nodes());
-                // One node may be asked at several addresses.
+                // One node may be probed at several addresses.
                 nodes.add(view.node().isEmpty() ? each.getKey().toString() : view.node());
             }
         }
@@ -111,7 +115,10 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
                         + " list them, or set wsrep_node_incoming_address on each";
     }
 
-    /** One that takes no writes need not be asked, one that the store ignores is not, and for one that has fallen silent the others wait. */
+    /**
+     * Returns whether a host explains why a node is missing from the count: it is ignored, it has left the cluster and
+     * accepts no writes, or it is an unreachable node that refuses checks by itself.
+     */
     private boolean explainsMissing(InstanceKey host, String cluster) {
         ServerFacts facts = store.servers().get(host);
         if (facts == null || facts.state() == null) {

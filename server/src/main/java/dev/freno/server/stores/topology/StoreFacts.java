@@ -51,7 +51,9 @@ public record StoreFacts(
         return server.address().equals(configuredPrimary) || (primary != null && primary.isSameAs(server));
     }
 
-    /** Returns whether a replication channel leads to the server. Replicas may use another address for it than freno. */
+    /**
+     * Returns whether a replication channel leads to the server. Replicas may use another address for it than freno.
+     */
     boolean leadsTo(Source channel, ServerFacts server) {
         if (channel.address().equals(server.address())) {
             return true;

@@ -14,36 +14,36 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The roles of servers that know by themselves whether they lead: the primary is the one of the highest term. A leader
- * that was replaced lacks what the new one writes, as all others may. While somebody follows a term whose leader is not
- * known, nobody is the primary. Servers of several clusters can be side by side, as before an upgrade: each cluster has
- * a primary of its own, and terms of its own. Jobs may write to any of them. Of two that lead by the same term, each
- * may be behind the other.
+ * Computes the roles of PostgreSQL servers, which report whether they are primaries. The primary of a cluster is the
+ * one on the highest timeline. If a standby replays a higher timeline than any known primary writes, the cluster has no
+ * known primary. Two primaries on the same timeline are measured against each other.
+ *
+ * <p>A store can list several clusters, as before a major upgrade. Each has its own primary and its own timelines.
  */
 final class TimelineRoles {
     private TimelineRoles() {}
 
     /**
-     * The roles; null if no server says that it leads.
+     * Returns the roles; null if no server reports that it is a primary.
      *
-     * @param states what each says
-     * @param listed those that the store lists
-     * @param readOnly the leaders that take no writes
-     * @param terms by cluster, a term that some server has had: who leads by an earlier one was replaced
+     * @param states the replication status of each server
+     * @param listed the servers that the store lists
+     * @param readOnly the primaries with {@code default_transaction_read_only}
+     * @param terms the highest timeline of each cluster; a primary on a lower timeline has been replaced
      */
     static @Nullable Roles roles(
             Map<InstanceKey, ServerState> states,
             Set<InstanceKey> listed,
             Set<InstanceKey> readOnly,
             Map<String, Long> terms) {
-        Map<InstanceKey, Term> leaders = leaders(states, listed);
-        if (leaders.isEmpty()) {
+        Map<InstanceKey, Term> timelineOfPrimary = findPrimaries(states, listed);
+        if (timelineOfPrimary.isEmpty()) {
             return null;
         }
         Map<InstanceKey, String> primaries = new HashMap<>();
         Map<InstanceKey, Set<InstanceKey>> primariesOf = new HashMap<>();
         Set<InstanceKey> followed = new HashSet<>();
-        Set<InstanceKey> locked = new HashSet<>();
+        Set<InstanceKey> readOnlyPrimaries = new HashSet<>();
         Set<String> clusters = states.values().stream()
                 .flatMap(state -> Stream.ofNullable(state.term()))
                 .map(Term::cluster)
@@ -53,27 +53,27 @@ final class TimelineRoles {
             members.values()
                     .removeIf(state ->
                             state.term() != null && !state.term().cluster().equals(cluster));
-            Set<InstanceKey> latestLeaders = latestLeaders(leaders, members.keySet(), listed);
-            long latest = latestLeaders.stream()
-                    .mapToLong(leader ->
-                            Objects.requireNonNull(leaders.get(leader)).number())
+            Set<InstanceKey> latestPrimaries = latestPrimaries(timelineOfPrimary, members.keySet(), listed);
+            long latest = latestPrimaries.stream()
+                    .mapToLong(primary -> Objects.requireNonNull(timelineOfPrimary.get(primary))
+                            .number())
                     .max()
                     .orElse(Long.MIN_VALUE);
             boolean isKnown = terms.getOrDefault(cluster, latest) <= latest
                     && members.values().stream()
                             .map(ServerState::term)
                             .allMatch(term -> term == null || term.number() <= latest);
-            if (isKnown && readOnly.containsAll(latestLeaders)) {
-                locked.addAll(latestLeaders);
+            if (isKnown && readOnly.containsAll(latestPrimaries)) {
+                readOnlyPrimaries.addAll(latestPrimaries);
             }
-            followed.addAll(latestLeaders);
-            if (!isKnown || Collections.disjoint(latestLeaders, listed)) {
-                followed.addAll(named(members));
+            followed.addAll(latestPrimaries);
+            if (!isKnown || Collections.disjoint(latestPrimaries, listed)) {
+                followed.addAll(sourceAddresses(members));
             }
             members.forEach((server, state) -> {
-                if (isKnown && latestLeaders.contains(server)) {
+                if (isKnown && latestPrimaries.contains(server)) {
                     primaries.put(server, state.id());
-                    Set<InstanceKey> rivals = latestLeaders.stream()
+                    Set<InstanceKey> rivals = latestPrimaries.stream()
                             .filter(other -> !Objects.requireNonNull(states.get(other))
                                     .id()
                                     .equals(state.id()))
@@ -82,10 +82,10 @@ final class TimelineRoles {
                         primariesOf.put(server, rivals);
                     }
                 } else if (isKnown) {
-                    // One that does not say to which cluster it belongs can be behind any of them.
-                    primariesOf.merge(server, Set.copyOf(latestLeaders), TimelineRoles::union);
+                    // A server that reports no system identifier is measured against the primaries of all clusters.
+                    primariesOf.merge(server, Set.copyOf(latestPrimaries), TimelineRoles::union);
                 } else if (!state.sources().isEmpty()) {
-                    primariesOf.put(server, named(Map.of(server, state)));
+                    primariesOf.put(server, sourceAddresses(Map.of(server, state)));
                 }
             });
         }
@@ -93,54 +93,54 @@ final class TimelineRoles {
                 Map.copyOf(primariesOf),
                 Map.copyOf(primaries),
                 Set.copyOf(followed),
-                replacedLeaders(states),
-                locked.stream().sorted().findFirst().orElse(null),
+                findMovedAddresses(states),
+                readOnlyPrimaries.stream().sorted().findFirst().orElse(null),
                 Map.of());
     }
 
-    /**
-     * The servers that say that they lead, but for those that nobody lists and, of all that tell whom they follow,
-     * nobody follows.
-     */
-    private static Map<InstanceKey, Term> leaders(Map<InstanceKey, ServerState> states, Set<InstanceKey> listed) {
-        Set<InstanceKey> named = named(states);
-        Map<InstanceKey, Term> leaders = new HashMap<>();
+    /** Returns the primaries, without those that are neither listed nor the source of any standby. */
+    private static Map<InstanceKey, Term> findPrimaries(Map<InstanceKey, ServerState> states, Set<InstanceKey> listed) {
+        Set<InstanceKey> named = sourceAddresses(states);
+        Map<InstanceKey, Term> timelineOfPrimary = new HashMap<>();
         states.forEach((server, state) -> {
             Term term = state.term();
             if (term != null
                     && term.leads()
                     && (named.isEmpty() || named.contains(server) || listed.contains(server))) {
-                leaders.put(server, term);
+                timelineOfPrimary.put(server, term);
             }
         });
-        return leaders;
+        return timelineOfPrimary;
     }
 
-    /** Of these servers, the leaders of the highest term. */
-    private static Set<InstanceKey> latestLeaders(
-            Map<InstanceKey, Term> leaders, Set<InstanceKey> members, Set<InstanceKey> listed) {
-        Map<InstanceKey, Term> its = new HashMap<>(leaders);
-        its.keySet().retainAll(members);
-        long latest = its.values().stream().mapToLong(Term::number).max().orElse(Long.MIN_VALUE);
-        its.values().removeIf(term -> term.number() < latest);
-        if (!Collections.disjoint(its.keySet(), listed)) {
-            // Another one is the same server by the name that its followers have for it, or an address that it had.
-            its.keySet().retainAll(listed);
+    /** Returns the primaries on the highest timeline among the members of one cluster. */
+    private static Set<InstanceKey> latestPrimaries(
+            Map<InstanceKey, Term> timelineOfPrimary, Set<InstanceKey> members, Set<InstanceKey> listed) {
+        Map<InstanceKey, Term> candidates = new HashMap<>(timelineOfPrimary);
+        candidates.keySet().retainAll(members);
+        long latest = candidates.values().stream().mapToLong(Term::number).max().orElse(Long.MIN_VALUE);
+        candidates.values().removeIf(term -> term.number() < latest);
+        if (!Collections.disjoint(candidates.keySet(), listed)) {
+            // An unlisted address is an alias that the standbys use, or a former address of the same primary.
+            candidates.keySet().retainAll(listed);
         }
-        return its.keySet();
+        return candidates.keySet();
     }
 
     /**
-     * Addresses that others follow, and at which freno reaches a leader of an earlier term than theirs, or of another
-     * cluster.
+     * Returns the source addresses at which freno reaches a primary that cannot be the standby's source, because it is
+     * on an older timeline or in another cluster.
      */
-    private static Set<InstanceKey> replacedLeaders(Map<InstanceKey, ServerState> states) {
+    private static Set<InstanceKey> findMovedAddresses(Map<InstanceKey, ServerState> states) {
         Set<InstanceKey> replaced = new HashSet<>();
-        for (ServerState follower : states.values()) {
-            Term its = follower.term();
-            for (Source source : follower.sources()) {
+        for (ServerState standby : states.values()) {
+            Term replayed = standby.term();
+            for (Source source : standby.sources()) {
                 ServerState reached = states.get(source.address());
-                if (its != null && reached != null && reached.term() != null && !its.canFollow(reached.term())) {
+                if (replayed != null
+                        && reached != null
+                        && reached.term() != null
+                        && !replayed.canFollow(reached.term())) {
                     replaced.add(source.address());
                 }
             }
@@ -148,7 +148,7 @@ final class TimelineRoles {
         return Set.copyOf(replaced);
     }
 
-    private static Set<InstanceKey> named(Map<InstanceKey, ServerState> states) {
+    private static Set<InstanceKey> sourceAddresses(Map<InstanceKey, ServerState> states) {
         return states.values().stream()
                 .flatMap(state -> state.sources().stream())
                 .map(Source::address)

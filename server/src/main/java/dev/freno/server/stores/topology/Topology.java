@@ -306,7 +306,9 @@ public final class Topology {
         return server.usesClassicReplication() && server.history().localWrites().kind() != LocalWrites.Kind.NOT_SEEN;
     }
 
-    /** Returns the servers that may be primaries. An ordinary replica is not among them, and so costs no extra probe. */
+    /**
+     * Returns the servers that may be primaries. An ordinary replica is not among them, and so costs no extra probe.
+     */
     private Set<InstanceKey> findPositionProbed(
             StoreFacts store, Set<InstanceKey> sources, Set<InstanceKey> witnesses) {
         Set<InstanceKey> probed = new HashSet<>(roles.primaries().keySet());

@@ -46,7 +46,9 @@ public record WriteHistory(
                 ancestorIds);
     }
 
-    /** Records the position of an unreachable server as inferred from its replica. The time of the writes is unknown. */
+    /**
+     * Records the position of an unreachable server as inferred from its replica. The time of the writes is unknown.
+     */
     public WriteHistory recordInferredPosition(Position inferred) {
         return new WriteHistory(inferred, replicated, localWrites, isProbedOnConnection, lostNanos, ancestorIds);
     }

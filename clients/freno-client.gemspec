@@ -1,6 +1,6 @@
 # frozen_string_literal: true
 
-# Bundler looks for this file in the top folder of a git repository and in those just below, not beside freno.rb.
+# The same as freno.gemspec under the gem's earlier name, for the Gemfiles that have that name.
 Gem::Specification.new do |gem|
   gem.name = "freno-client"
   gem.version = File.read(File.join(__dir__, "ruby/freno.rb"))[/VERSION = "(.*)"/, 1]

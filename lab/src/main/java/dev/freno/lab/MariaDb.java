@@ -69,6 +69,11 @@ record MariaDb(Path base, Path daemon, Path installer) {
 
     /** Its jar is fetched where it is not on the class path, because few need it and it is large. */
     static MariaDb ofJar() {
+        String platform = System.getProperty("os.name") + " " + System.getProperty("os.arch");
+        if (!platform.equals("Linux amd64")) {
+            throw new LabException("there is no mariadbd on the PATH, and the copy that freno can fetch runs only on"
+                    + " Linux on x86-64, not on " + platform + ". Install MariaDB first");
+        }
         Path base = Cache.OF_USER.get("mariadb-" + VERSION, target -> {
             URL daemon = MariaDb.class.getClassLoader().getResource(IN_JAR + "bin/mariadbd");
             if (daemon == null) {

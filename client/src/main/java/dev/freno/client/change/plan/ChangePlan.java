@@ -136,12 +136,7 @@ public record ChangePlan(
         Move move = null;
         if (set != null) {
             new StatementCheck(connection, dialect, key).checkKey(statements.get(0));
-            dependencies.checkReads(
-                    table,
-                    condition.of(set).tables().stream()
-                            .filter(use -> use.query() >= 0)
-                            .map(Template.Use::table)
-                            .toList());
+            dependencies.checkReads(table, tablesOfNewValues(connection, dialect, chosen.get(0), key));
         } else {
             if (!copies.isEmpty()) {
                 move = new MoveCheck(connection, dialect, dependencies).check(table, rows.from(), condition);
@@ -208,6 +203,19 @@ public record ChangePlan(
                         true,
                         null,
                         family));
+    }
+
+    /** The tables that the subqueries of an {@code UPDATE} read, and in which they could see the job's changes. */
+    private static List<String> tablesOfNewValues(Connection connection, Dialect dialect, Template update, TableKey key)
+            throws SQLException {
+        Joins joins = Joins.of(connection, dialect, update, key);
+        List<String> tables = new ArrayList<>();
+        for (Template.Use use : update.tables()) {
+            if (use.query() > 0 && (joins == null || !joins.isUnaffectedByEarlierChunks(use))) {
+                tables.add(use.table());
+            }
+        }
+        return tables;
     }
 
     private static Set<String> assignedColumns(Template update) {

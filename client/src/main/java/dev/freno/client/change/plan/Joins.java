@@ -14,7 +14,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,18 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Joins {
     private static final int LONGEST_QUERY_SECONDS = 600;
-
-    /** Triggers of an {@code UPDATE}, and columns that the server changes by itself. */
-    private static final String IMPLICIT_CHANGES = """
-            SELECT '' FROM pg_trigger WHERE tgrelid = to_regclass(?) AND NOT tgisinternal AND tgtype & 16 <> 0
-            UNION ALL SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attgenerated <> ''""";
-
-    private static final String MYSQL_IMPLICIT_CHANGES = """
-            SELECT '' FROM information_schema.triggers WHERE event_manipulation = 'UPDATE'
-              AND CONCAT('`', event_object_schema, '`.`', event_object_table, '`') = ?
-            UNION ALL SELECT column_name FROM information_schema.columns
-            WHERE CONCAT('`', table_schema, '`.`', table_name, '`') = ?
-              AND (extra LIKE '%on update%' OR generation_expression <> '')""";
 
     private final Connection connection;
     private final Dialect dialect;
@@ -60,11 +47,11 @@ final class Joins {
     /** Returns null unless the statement is a {@code DELETE} or {@code UPDATE} with one chunk, of one of its sources. */
     static @Nullable Joins of(Connection connection, Dialect dialect, Template statement, TableKey key) {
         List<Integer> chunks = statement.chunks();
-        boolean isChange = statement.is(0, "DELETE") || statement.is(0, "UPDATE");
-        if (!isChange || chunks.size() != 1 || statement.query(chunks.get(0)) != 0) {
+        int verb = chunks.size() == 1 ? statement.query(chunks.get(0)) : -1;
+        if (!statement.isKeyword(verb, Set.of("DELETE", "UPDATE"))) {
             return null;
         }
-        Query query = new Query(statement, 0);
+        Query query = new Query(statement, verb);
         List<String> alias =
                 statement.of(statement.tokens.get(chunks.get(0)).alias()).name(0);
         List<Source> drivers = alias.isEmpty()
@@ -94,7 +81,9 @@ final class Joins {
         if (areDifferent && descendantsOfDriver().containsAll(targets)) {
             return true;
         }
-        if (!query.is("DELETE") || query.sources.stream().anyMatch(source -> source.join() != Join.INNER)) {
+        if (!query.is("DELETE")
+                || !key.isUnique()
+                || query.sources.stream().anyMatch(source -> source.join() != Join.INNER)) {
             return false;
         }
         for (String table : Set.copyOf(tables)) {
@@ -164,18 +153,29 @@ final class Joins {
     }
 
     /**
-     * Whether an {@code UPDATE} of the driver reads its own table at this position without seeing what earlier chunks
-     * have written: it reads only the row that it updates, or only columns that it does not change.
+     * Whether a statement reads the table that it changes, at this position, without seeing the changes of earlier
+     * chunks: it reads only the row that it changes, or only columns that its {@code UPDATE} leaves alone.
      */
     boolean isUnaffectedByEarlierChunks(Template.Use use) throws SQLException {
-        return query.is("UPDATE")
-                && query.targets().equals(List.of(driver))
+        return query.targets().equals(List.of(driver))
                 && dependencies.fullName(use.table()).equals(dependencies.fullName(key.table()))
-                && (readsOnlyTheUpdatedRow(use) || readsOnlyUnchangedColumns());
+                && (readsOnlyTheChangedRow(use)
+                        || (query.is("UPDATE")
+                                && query.verb == 0
+                                && new UnchangedColumns(connection, dependencies, query, driver).areAllThatIsRead()));
     }
 
-    /** As in {@code UPDATE t SET … FROM (SELECT u.id, … FROM t u JOIN …) c WHERE t.id = c.id}. */
-    private boolean readsOnlyTheUpdatedRow(Template.Use use) {
+    /**
+     * As in {@code UPDATE t SET … FROM (SELECT u.id, … FROM t u JOIN …) c WHERE t.id = c.id}, or in
+     * {@code WHERE id IN (SELECT id FROM t WHERE …)}.
+     */
+    private boolean readsOnlyTheChangedRow(Template.Use use) {
+        if (!key.isUnique()) {
+            return false;
+        }
+        if (isLookupOfOwnKey(use)) {
+            return true;
+        }
         for (Source source : query.sources) {
             Query inner = query.subquery(source);
             if (inner == null || inner.verb != use.query() || !isRowByRow(inner)) {
@@ -189,6 +189,25 @@ final class Joins {
                                     .anyMatch(item -> inner.isColumn(sql.name(item.start()), table, column))));
         }
         return false;
+    }
+
+    private boolean isLookupOfOwnKey(Template.Use use) {
+        Query inner = new Query(sql, use.query());
+        String column = sql.unquoted(key.names().get(0));
+        List<String> selected = sql.name(inner.verb + 1);
+        return key.names().size() == 1
+                && isRowByRow(inner)
+                && sql.is(inner.verb + 2 * selected.size(), "FROM")
+                && inner.sources.stream()
+                        .anyMatch(table -> table.start() == use.at() && inner.isColumn(selected, table, column))
+                && query.conjuncts(query.where + 1, query.tail).stream().anyMatch(part -> {
+                    List<String> tested = sql.name(part.start());
+                    int in = part.start() + 2 * tested.size() - 1;
+                    return query.isColumn(tested, driver, column)
+                            && sql.is(in, "IN")
+                            && in + 2 == inner.verb
+                            && inner.end + 1 == part.end();
+                });
     }
 
     private boolean isRowByRow(Query inner) {
@@ -218,74 +237,13 @@ final class Joins {
         return joined;
     }
 
-    /** As in {@code UPDATE t SET parent_name = p.name FROM t p WHERE p.id = t.parent}. */
-    private boolean readsOnlyUnchangedColumns() throws SQLException {
-        String table = dependencies.fullName(key.table());
-        List<String> changed = new ArrayList<>(
-                Sql.column(connection, sql.isPostgres() ? IMPLICIT_CHANGES : MYSQL_IMPLICIT_CHANGES, table, table));
-        if (changed.contains("") || sql.has(Set.of("NATURAL"))) {
-            return false;
-        }
-        List<Integer> assigned = sql.assigned();
-        for (int column : assigned) {
-            List<String> name = sql.name(column);
-            changed.add(name.get(sql.isPostgres() ? 0 : name.size() - 1));
-        }
-        Set<String> columns =
-                changed.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
-        List<Template.Use> uses = sql.tables();
-        boolean isDriverShadowed =
-                uses.stream().anyMatch(use -> use.at() != driver.start() && query.isQualifier(qualifier(use), driver));
-        for (int i = 1; i < sql.tokens.size(); i++) {
-            List<String> name = sql.is(i - 1, ".") || assigned.contains(i) ? List.of() : sql.name(i);
-            boolean isOfDriver =
-                    !isDriverShadowed && name.size() > 1 && query.isQualifier(name.get(name.size() - 2), driver);
-            boolean isChanged = !name.isEmpty()
-                    && !sql.is(i - 1, "AS")
-                    && columns.contains(name.get(name.size() - 1).toLowerCase(Locale.ROOT));
-            if ((isChanged && !isOfDriver) || isWholeRow(i, uses)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** The alias of a table in any query of the statement, or else its name. */
-    private String qualifier(Template.Use use) {
-        return new Query(sql, use.query())
-                .sources.stream()
-                        .filter(source -> source.start() == use.at())
-                        .map(source -> sql.unquoted(source.qualifier()))
-                        .findFirst()
-                        .orElse(use.name());
-    }
-
-    /** Whether a token is {@code *} in a select list, or a table that PostgreSQL takes as a value. */
-    private boolean isWholeRow(int i, List<Template.Use> uses) {
-        if (sql.is(i, "*")) {
-            return sql.is(i - 1, ".")
-                    || sql.is(i - 1, ",")
-                    || sql.isKeyword(i - 1, Set.of("SELECT", "DISTINCT", "ALL"));
-        }
-        List<String> name = sql.is(i - 1, ".") ? List.of() : sql.name(i);
-        return sql.isPostgres()
-                && name.size() == 1
-                && uses.stream().anyMatch(use -> qualifier(use).equalsIgnoreCase(name.get(0)))
-                && uses.stream().noneMatch(use -> isInReference(use, i));
-    }
-
-    private boolean isInReference(Template.Use use, int i) {
-        int nameEnd = use.at() + 2 * sql.name(use.at()).size() - 1;
-        return i >= use.at() && i <= (sql.is(nameEnd, "AS") ? nameEnd + 1 : nameEnd);
-    }
-
     /**
      * Limits a grouped subquery to the groups of the chunk, if it is joined to the driver's key by a column that it
      * groups by. Otherwise, the database would compute all groups again for each chunk.
      */
     Template withGroupsOfChunk() {
         // MySQL can group texts by another collation than it compares them with.
-        if (key.names().size() != 1 || !(sql.isPostgres() || key.isWholeNumber())) {
+        if (!key.isUnique() || key.names().size() != 1 || !(sql.isPostgres() || key.isWholeNumber())) {
             return sql;
         }
         String keyColumn = key.names().get(0);

@@ -283,10 +283,17 @@ public final class StatementCheck {
                         && AGGREGATE.matcher(part.tokens.get(i).text()).matches());
     }
 
-    /** Whether a token is in the query with the {@code {chunk}}, or in a query around it. With {@code WITH}, any is. */
+    /**
+     * Whether a token is in the query with the {@code {chunk}}, or in a query around it. After {@code WITH}, each query
+     * can read the chunk's rows, except the subqueries of the chunk's own query.
+     */
     private static boolean isAroundChunk(Template part, int i) {
         int query = part.query(i);
-        return part.find(0, "WITH") < part.tokens.size()
+        int first = part.query(part.chunks().get(0));
+        boolean isInSubquery = part.chunks().size() == 1
+                && query > first
+                && IntStream.iterate(query, verb -> verb >= 0, part::query).anyMatch(verb -> verb == first);
+        return (part.find(0, "WITH") < part.tokens.size() && !isInSubquery)
                 || part.chunks().stream()
                         .flatMapToInt(chunk -> IntStream.iterate(part.query(chunk), verb -> verb >= 0, part::query))
                         .anyMatch(verb -> verb == query);

@@ -51,7 +51,8 @@ final class CopiedTables {
                         "an earlier statement copies rows of " + target.table() + " to " + archive
                                 + ". As a job of its own, this DELETE would also delete rows that begin to match after"
                                 + " the copy. Put it directly after the copy, with the same condition, or let it delete"
-                                + " only rows that are in " + archive,
+                                + " only rows that are in " + archive
+                                + ". If the two are unrelated, run them as two commands",
                         onlyCopiedRows(connection, dialect, query, target, archive));
             }
         }

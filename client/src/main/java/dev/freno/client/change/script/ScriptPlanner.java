@@ -15,12 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns one input into jobs. Its refusals have advice that is not checked yet. Used once, by one thread. */
 final class ScriptPlanner {
+    private static final Pattern CLOCK =
+            Pattern.compile("(?i)\\b(NOW\\(|UNIX_TIMESTAMP\\(\\)|(CURRENT_|UTC_|LOCAL)TIMESTAMP\\b)");
+
     private final Sessions sessions;
     private final boolean childrenFirst;
     private final List<Job> jobs = new ArrayList<>();
@@ -55,10 +59,23 @@ final class ScriptPlanner {
         } finally {
             disconnect();
         }
-        List<String> notices = statements.stream().anyMatch(Statements::isBegin)
-                ? List.of("The script has a transaction, but each chunk is committed by itself.")
-                : List.of();
-        return new Script(List.copyOf(jobs), notices, firstValues);
+        return new Script(List.copyOf(jobs), notices(), firstValues);
+    }
+
+    private List<String> notices() {
+        List<String> notices = new ArrayList<>();
+        if (statements.stream().anyMatch(Statements::isBegin)) {
+            notices.add("The script has a transaction, but each chunk is committed by itself.");
+        }
+        long readersOfClock = jobs.stream()
+                .filter(job ->
+                        CLOCK.matcher(String.join(" ", job.task().text())).find())
+                .count();
+        if (readersOfClock > 1) {
+            notices.add("Note: each chunk reads the clock again, so a later statement can match rows that were too new"
+                    + " for an earlier one. A fixed time avoids that.");
+        }
+        return List.copyOf(notices);
     }
 
     private Connection connection() throws SQLException {
@@ -149,10 +166,10 @@ final class ScriptPlanner {
                 throw children;
             }
         } catch (IllegalArgumentException refused) {
-            String byKeys = splitter.selfJoinByKeys(last);
+            List<String> alternative = splitter.alternative(last);
             throw new Refusal(
                     Statements.cause(withoutStatement(refused), statements.get(start)),
-                    byKeys == null ? List.of() : replaced(start, end, List.of(byKeys)));
+                    alternative.isEmpty() ? List.of() : replaced(start, end, alternative));
         } catch (SQLException refused) {
             throw statements.size() == 1 ? refused : located(refused, statements.get(start));
         }

@@ -73,7 +73,14 @@ final class StatementSplitter {
         if (query.is("SELECT")) {
             checkReadsOfInsertedRows(query);
         }
-        return alongSources(query, query.is("SELECT") ? query.sources : query.targets());
+        List<Task> tasks = new ArrayList<>(alongSources(query, query.is("SELECT") ? query.sources : query.targets()));
+        // INSERT … SELECT … FROM (SELECT … FROM t) c is split by t.
+        Query inner = query.is("SELECT") ? query.subquery(query.sources.get(0)) : null;
+        while (inner != null && !inner.sources.isEmpty()) {
+            tasks.addAll(alongSources(inner, inner.sources));
+            inner = inner.subquery(inner.sources.get(0));
+        }
+        return tasks;
     }
 
     /** Splits a copy and the delete of the same rows, so that each chunk executes both in one transaction. */
@@ -312,13 +319,22 @@ final class StatementSplitter {
         }
     }
 
+    /** Statements that mean the same as a refused one, and that the engine may accept; empty if none are known. */
+    List<String> alternative(Template statement) throws SQLException {
+        String byKeys = selfJoinByKeys(statement);
+        return byKeys == null ? WithQueries.asCopyAndDelete(statement) : List.of(byKeys);
+    }
+
     /**
      * For a {@code DELETE} with several aliases of one table, a statement that deletes the same rows by their keys;
      * null for other statements.
      */
-    @Nullable String selfJoinByKeys(Template statement) throws SQLException {
+    private @Nullable String selfJoinByKeys(Template statement) throws SQLException {
+        if (!statement.is(0, "DELETE")) {
+            return null;
+        }
         Query query = new Query(statement, 0);
-        List<Source> targets = statement.is(0, "DELETE") ? query.targets() : List.of();
+        List<Source> targets = query.targets();
         if (targets.size() < 2 || targets.stream().map(Source::table).distinct().count() > 1) {
             return null;
         }

@@ -132,4 +132,37 @@ final class WithQueries {
         Query query = new Query(sql, change.open() + 1);
         return sql.of(sql.text(query.verb, query.find(query.tail, query.end, "RETURNING")));
     }
+
+    /**
+     * Writes {@code WITH gone AS (DELETE … RETURNING …) INSERT … SELECT … FROM gone} as a copy and a delete, whose
+     * condition can read other rows of the table. Empty for other statements.
+     */
+    static List<String> asCopyAndDelete(Template sql) {
+        List<Definition> definitions = sql.is(0, "WITH") ? definitions(sql, 0) : List.of();
+        if (definitions.size() != 1
+                || hasColumnList(sql, definitions)
+                || !sql.is(definitions.get(0).open() + 1, "DELETE")) {
+            return List.of();
+        }
+        Definition gone = definitions.get(0);
+        Query delete = new Query(sql, gone.open() + 1);
+        Template insert = sql.of(sql.text(gone.end(), sql.tokens.size()));
+        Query select = insert.is(0, "INSERT") ? StatementSplitter.drivingQuery(insert) : null;
+        if (select == null
+                || select.hasWhere()
+                || !select.from().equals(name(sql, gone))
+                || delete.sources.size() != 1) {
+            return List.of();
+        }
+        Query.Span list = new Query.Span(select.verb + 1, select.sources.get(0).start() - 1);
+        String returned = sql.text(delete.tail + 1, delete.end);
+        String selected = insert.text(list.start(), list.end());
+        if (!returned.equals("*") && !selected.equals("*")) {
+            return List.of();
+        }
+        String rows = " FROM " + delete.from() + " WHERE " + delete.condition();
+        return List.of(
+                insert.replace(list.start(), select.tail, (selected.equals("*") ? returned : selected) + rows),
+                "DELETE" + rows);
+    }
 }

@@ -195,6 +195,7 @@ abstract class ScriptContract {
                 "DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders)",
                 "DELETE FROM orders WHERE id NOT IN (SELECT id FROM (SELECT id FROM orders ORDER BY id LIMIT 30) kept)",
                 "INSERT INTO old_orders SELECT * FROM orders",
+                "INSERT INTO totals SELECT * FROM (SELECT id, total * 2 AS twice FROM orders) o WHERE twice > 9",
                 "INSERT INTO totals SELECT o.id, SUM(price) FROM orders o JOIN items i ON order_id = o.id GROUP BY o.id",
                 "INSERT INTO totals WITH c AS (SELECT * FROM items) SELECT o.id, price FROM orders o JOIN c USING (id)",
                 "INSERT INTO totals SELECT id, 1 FROM orders o WHERE NOT EXISTS (SELECT 1 FROM totals t WHERE t.id = o.id)",

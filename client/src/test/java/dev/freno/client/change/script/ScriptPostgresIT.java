@@ -45,6 +45,15 @@ class ScriptPostgresIT extends ScriptContract {
                 "UPDATE items SET order_id = NULL WHERE id < 9; DELETE FROM items WHERE order_id NOT IN (SELECT id FROM"
                         + " totals) AND id < 5; DELETE FROM items WHERE order_id NOT IN (SELECT id FROM orders);"
                         + " DELETE FROM orders WHERE id NOT IN (SELECT order_id FROM items)",
+                "UPDATE orders SET total = total + (SELECT COUNT(*) FROM orders c WHERE c.customer = orders.id)"
+                        + " WHERE total < 90",
+                "UPDATE orders SET total = c.total FROM (SELECT customer, COUNT(*) AS total FROM orders GROUP BY customer) c"
+                        + " WHERE c.customer = orders.id",
+                "WITH old AS (SELECT id FROM orders WHERE total < (SELECT MAX(price) * 6 FROM items)), gone AS (DELETE FROM"
+                        + " orders USING old WHERE orders.id = old.id RETURNING orders.id, total)"
+                        + " INSERT INTO totals SELECT * FROM gone WHERE total > 9 ON CONFLICT DO NOTHING",
+                "WITH gone AS (DELETE FROM orders WHERE id IN (SELECT id FROM orders WHERE total < 50) RETURNING *)"
+                        + " INSERT INTO old_orders SELECT * FROM gone",
                 "UPDATE items SET price = price + o.total FROM orders o WHERE o.id = order_id",
                 "WITH s AS (SELECT order_id AS o, SUM(price) FROM items GROUP BY 1), big AS (SELECT * FROM s WHERE sum > 5)"
                         + " UPDATE orders SET total = sum FROM big WHERE o = id",
@@ -76,10 +85,22 @@ class ScriptPostgresIT extends ScriptContract {
                 "WITH b AS (SELECT o.id, o.total FROM orders o WHERE o.total < 50 LIMIT 9) UPDATE orders"
                         + " SET total = b.total + 50 FROM b WHERE b.id = orders.id"
                         + " | body of a loop | UPDATE orders SET total = total + 50 WHERE total < 50",
+                "WITH gone AS (DELETE FROM orders WHERE total < (SELECT AVG(total) FROM orders) RETURNING id, total)"
+                        + " INSERT INTO totals SELECT * FROM gone | order of the rows | WITH gone AS (DELETE FROM orders"
+                        + " WHERE total < 49.5 RETURNING id, total) INSERT INTO totals SELECT * FROM gone",
                 "SET statement_timeout = 0; DELETE FROM orders WHERE id > 9 | --chunk-time | DELETE FROM orders WHERE id > 9",
             })
     void refusalOfPostgresql_hasAdviceThatWorks(String script, String cause, String meant) throws SQLException {
         assertAdviceWorks(pasted(script), cause, meant);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"c.total", "total", "(to_json(c) ->> 'total')::int", "length(ROW(c.*)::text)"})
+    void update_thatReadsFromOtherRowsWhatItChanges_isRefused(String value) {
+        assertNoAdvice(
+                "UPDATE orders SET total = (SELECT 1 + %s FROM orders c WHERE c.id = orders.customer) WHERE true"
+                        .formatted(value),
+                "order of the rows");
     }
 
     @Test

@@ -1,0 +1,121 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.ForeignKey;
+import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.Query.Source;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.Template;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides whether an {@code UPDATE} reads, from other rows of its own table, only columns that it does not change, as
+ * in {@code UPDATE t SET parent_name = p.name FROM t p WHERE p.id = t.parent}. In case of doubt, it says no.
+ */
+final class UnchangedColumns {
+    /** The columns that the server changes by itself, and an empty name for each trigger, which can change any. */
+    private static final String IMPLICIT_CHANGES = """
+            SELECT '' FROM pg_trigger WHERE tgrelid = to_regclass(?) AND NOT tgisinternal AND tgtype & 16 <> 0
+            UNION ALL SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attgenerated <> ''""";
+
+    private static final String MYSQL_IMPLICIT_CHANGES = """
+            SELECT '' FROM information_schema.triggers WHERE event_manipulation = 'UPDATE'
+              AND CONCAT('`', event_object_schema, '`.`', event_object_table, '`') = ?
+            UNION ALL SELECT column_name FROM information_schema.columns
+            WHERE CONCAT('`', table_schema, '`.`', table_name, '`') = ?
+              AND (extra LIKE '%on update%' OR generation_expression <> '')""";
+
+    private final Connection connection;
+    private final Dependencies dependencies;
+    private final Query update;
+    private final Template sql;
+    private final Source target;
+
+    UnchangedColumns(Connection connection, Dependencies dependencies, Query update, Source target) {
+        this.connection = connection;
+        this.dependencies = dependencies;
+        this.update = update;
+        this.sql = update.sql;
+        this.target = target;
+    }
+
+    boolean areAllThatIsRead() throws SQLException {
+        String table = dependencies.fullName(target.table());
+        Set<String> changed = changedColumns(table);
+        if (changed.contains("") || sql.has(Set.of("NATURAL", "TABLE"))) {
+            return false;
+        }
+        List<Source> otherRows = new ArrayList<>();
+        for (Query query : Query.allOf(sql)) {
+            for (Source source : query.sources) {
+                boolean isOwn = !source.table().isEmpty()
+                        && dependencies.fullName(source.table()).equals(table);
+                boolean isJoinInParentheses = sql.is(source.start(), "(")
+                        && !sql.isKeyword(source.start() + 1, Set.of("SELECT", "VALUES", "WITH"));
+                if (isJoinInParentheses || (isOwn && !source.isBare())) {
+                    return false; // its columns can have other names
+                }
+                if (isOwn && !source.equals(target)) {
+                    otherRows.add(source);
+                }
+            }
+        }
+        List<Integer> assigned = sql.assigned();
+        for (int i = 1; i < sql.tokens.size(); i++) {
+            if (!assigned.contains(i) && mayReadChangedColumn(i, changed, otherRows)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** In lower case. */
+    private Set<String> changedColumns(String table) throws SQLException {
+        Set<String> changed = new HashSet<>();
+        for (String column :
+                Sql.column(connection, sql.isPostgres() ? IMPLICIT_CHANGES : MYSQL_IMPLICIT_CHANGES, table, table)) {
+            changed.add(column.isEmpty() ? "" : SqlWords.name(column));
+        }
+        for (int column : sql.assigned()) {
+            List<String> name = sql.name(column);
+            changed.add(SqlWords.name(name.get(sql.isPostgres() ? 0 : name.size() - 1)));
+        }
+        for (ForeignKey key : dependencies.catalog().foreignKeysTo(table)) {
+            if (!Collections.disjoint(changed, SqlWords.names(key.parentColumns()))) {
+                changed.add(""); // ON UPDATE CASCADE
+            }
+        }
+        return changed;
+    }
+
+    private boolean mayReadChangedColumn(int token, Set<String> changed, List<Source> otherRows) {
+        if (sql.is(token, "*")) {
+            return sql.is(token - 1, ".")
+                    || sql.is(token - 1, ",")
+                    || sql.is(token + 1, "FROM")
+                    || sql.is(token + 1, ",");
+        }
+        List<String> name = sql.is(token - 1, ".") || sql.is(token - 1, "AS") ? List.of() : sql.name(token);
+        if (name.isEmpty()
+                || otherRows.stream().anyMatch(rows -> rows.start() <= token && token < rows.end())
+                || (target.start() <= token && token < target.end())) {
+            return false;
+        }
+        boolean isChanged = changed.contains(SqlWords.name(name.get(name.size() - 1)));
+        if (name.size() > 1) {
+            return isChanged && isQualifier(name.get(name.size() - 2), otherRows);
+        }
+        boolean isOfTarget = update.sources.size() == 1 && sql.query(token) == update.verb;
+        // PostgreSQL takes the name of a table as the value of its whole row.
+        return (isChanged && !isOfTarget) || (sql.isPostgres() && isQualifier(name.get(0), otherRows));
+    }
+
+    private boolean isQualifier(String name, List<Source> sources) {
+        return sources.stream().anyMatch(source -> update.isQualifier(name, source));
+    }
+}

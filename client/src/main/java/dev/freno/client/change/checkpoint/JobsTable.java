@@ -73,6 +73,32 @@ public final class JobsTable {
      *     statements with which an administrator can change that
      */
     public static boolean prepare(Connection connection, Dialect dialect, String jobTable) throws SQLException {
+        return prepare(connection, dialect, jobTable, false);
+    }
+
+    /**
+     * Finds out whether {@link #prepare} would succeed, and leaves nothing behind. Needs auto-commit mode.
+     *
+     * @return the message with which it would fail; empty if it would not
+     */
+    public static String obstacle(Connection connection, Dialect dialect, String jobTable) throws SQLException {
+        connection.setAutoCommit(false);
+        try {
+            prepare(connection, dialect, jobTable, true);
+            return "";
+        } catch (SQLNonTransientException refused) {
+            if (SqlFailure.of(refused).kind() != SqlFailure.Kind.FINAL) {
+                throw refused;
+            }
+            return String.valueOf(refused.getMessage());
+        } finally {
+            connection.rollback();
+            connection.setAutoCommit(true);
+        }
+    }
+
+    private static boolean prepare(Connection connection, Dialect dialect, String jobTable, boolean isTrial)
+            throws SQLException {
         String grant = "GRANT SELECT, INSERT, UPDATE, DELETE ON freno_jobs TO " + dialect.account(connection) + ";";
         String create = CREATE.replace("{instant}", dialect.instant()) + dialect.tableOptions();
         boolean exists = dialect.hasTable(connection, NAME);
@@ -84,6 +110,11 @@ public final class JobsTable {
                     NOT_READY);
         }
         try {
+            if (!exists && isTrial && !(dialect instanceof PostgreSqlDialect)) {
+                // MySQL cannot roll CREATE TABLE back, but checks the right when it prepares the statement.
+                Sql.execute(connection, "PREPARE freno_trial FROM '" + create + "'");
+                return true;
+            }
             if (!exists) {
                 Sql.execute(connection, create);
             }

@@ -258,14 +258,22 @@ final class Joins {
                 String column = sql.text(
                         item.start(), item.start() + 2 * sql.name(item.start()).size() - 1);
                 if (isGroupedBy(inner, item, column)) {
-                    limited = sql.of(new Query(limited, inner.verb)
-                            .withCondition(column + " IN (SELECT freno_chunk." + keyColumn + " FROM " + key.table()
-                                    + " freno_chunk WHERE freno_chunk." + Template.CHUNK + ")"));
+                    limited = sql.of(new Query(limited, inner.verb).withCondition(isInChunk(column, keyColumn)));
                     break;
                 }
             }
         }
         return limited;
+    }
+
+    /** MySQL does not turn {@code IN} into a join within the subquery of an {@code UPDATE}, but it uses a range. */
+    private String isInChunk(String column, String keyColumn) {
+        String chunkKey = "freno_chunk." + keyColumn;
+        String ofChunk = " FROM " + key.table() + " freno_chunk WHERE freno_chunk." + Template.CHUNK + ")";
+        return sql.isPostgres()
+                ? column + " IN (SELECT " + chunkKey + ofChunk
+                : column + " BETWEEN (SELECT MIN(" + chunkKey + ")" + ofChunk + " AND (SELECT MAX(" + chunkKey + ")"
+                        + ofChunk;
     }
 
     private boolean hasIndependentGroups(Query inner) {

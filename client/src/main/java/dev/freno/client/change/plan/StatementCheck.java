@@ -212,6 +212,12 @@ public final class StatementCheck {
         if (parts.isEmpty()) {
             throw new IllegalArgumentException("a job needs a statement");
         }
+        // The condition of a move gets a key list if it reads what the job changes.
+        boolean isMove = statements.size() == 2
+                && RowChange.isMove(statements.get(0), statements.get(1))
+                && new Query(statements.get(1), 0).sources.size() == 1
+                && !statements.get(1).chunks().isEmpty()
+                && RowChange.of(statements.get(1), key) != null;
         RowChange rows = null;
         int volatileStatements = 0;
         Set<String> changed = new LinkedHashSet<>();
@@ -229,7 +235,9 @@ public final class StatementCheck {
             Set<Use> own = part.changed();
             rows = statements.size() == 1 && own.equals(limited) ? RowChange.of(part, key) : null;
             own.forEach(use -> changed.add(use.table()));
+            int end = isMove ? part.find(0, "WHERE") : part.tokens.size();
             List<Use> others = part.tables().stream()
+                    .filter(use -> use.at() < end)
                     .filter(use -> !own.contains(use) && !limited.contains(use) && !part.is(use.at() - 1, "INTO"))
                     .filter(use -> part.chunks().stream()
                             .noneMatch(i -> selectsKeysOfChunk(part, i) && part.query(part.query(i)) == use.query()))

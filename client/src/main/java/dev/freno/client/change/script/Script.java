@@ -47,7 +47,7 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
     /** The same for jobs that may have the option {@code --children-first}. */
     public static Script check(Task input, boolean childrenFirst, Sessions sessions) throws SQLException {
         try {
-            return new ScriptPlanner(sessions, childrenFirst).plan(input);
+            return new ScriptPlanner(sessions, childrenFirst, false).plan(input);
         } catch (Refusal refusal) {
             throw withCheckedAdvice(refusal, childrenFirst, sessions);
         }
@@ -59,7 +59,7 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
         List<String> advice = refusal.advice();
         for (int round = 0; round < MOST_ROUNDS && !advice.isEmpty(); round++) {
             try {
-                new ScriptPlanner(sessions, childrenFirst).plan(new Task.Statements(null, advice));
+                new ScriptPlanner(sessions, childrenFirst, true).plan(new Task.Statements(null, advice));
                 return new Refusal(String.join("\n", causes), advice);
             } catch (Refusal next) {
                 causes.add(String.valueOf(next.getMessage()));

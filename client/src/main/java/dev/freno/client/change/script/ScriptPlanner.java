@@ -1,9 +1,11 @@
 package dev.freno.client.change.script;
 
+import dev.freno.client.change.checkpoint.JobsTable;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChildrenWithoutCopy;
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.script.Script.Job;
+import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Query;
 import dev.freno.client.change.sql.Sessions;
 import dev.freno.client.change.sql.SqlFailure;
@@ -27,6 +29,7 @@ final class ScriptPlanner {
 
     private final Sessions sessions;
     private final boolean childrenFirst;
+    private final boolean isAdvice;
     private final List<Job> jobs = new ArrayList<>();
     private final CopiedTables copies = new CopiedTables();
 
@@ -40,7 +43,9 @@ final class ScriptPlanner {
     /** Has the settings of the statement that is being checked. */
     private @Nullable Connection connection;
 
-    ScriptPlanner(Sessions sessions, boolean childrenFirst) {
+    /** @param isAdvice whether the input will be printed as a command that is certain to be accepted */
+    ScriptPlanner(Sessions sessions, boolean childrenFirst, boolean isAdvice) {
+        this.isAdvice = isAdvice;
         this.childrenFirst = childrenFirst;
         this.sessions = sessions;
     }
@@ -159,12 +164,15 @@ final class ScriptPlanner {
             task = splits.get(0);
             StatementSplitter.Split split = splitter.firstAccepted(splits);
             task = split.task();
+            requireCheckpoint(split.plan());
             warnings = new CostCheck(connection()).warnings(split.plan(), null);
         } catch (ChildrenWithoutCopy children) {
             // If earlier statements delete the children, the engine looks for them again when this job starts.
             if (!purgedTables.contains(simpleName(children.table()))) {
                 throw children;
             }
+        } catch (Refusal refusal) {
+            throw refusal;
         } catch (IllegalArgumentException refused) {
             List<String> alternative = splitter.alternative(last);
             throw new Refusal(
@@ -250,6 +258,24 @@ final class ScriptPlanner {
                     + " loop, remove it");
         }
         return warnings;
+    }
+
+    /**
+     * Without a checkpoint, the engine refuses a job whose second run would change rows twice. It would do so only when
+     * the job starts, which is too late for advice, and for a later statement of a script.
+     */
+    private void requireCheckpoint(ChangePlan plan) throws SQLException {
+        ChangePlan.Matching rows = plan.matching();
+        // The engine accepts such an UPDATE if it finds that the changed rows no longer match.
+        boolean mayBeAccepted = rows != null && rows.analysis().isStable();
+        if (plan.isDelete() || plan.isIdempotent() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
+            return;
+        }
+        String obstacle = JobsTable.obstacle(
+                connection(), Dialect.of(connection()), plan.key().table());
+        if (!obstacle.isEmpty()) {
+            throw new Refusal("this job needs a checkpoint, but " + obstacle, List.of());
+        }
     }
 
     private void apply(List<Template> newSettings) throws SQLException {

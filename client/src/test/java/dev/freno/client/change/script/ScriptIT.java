@@ -1,9 +1,12 @@
 package dev.freno.client.change.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.sql.Sessions;
 import dev.freno.lab.DatabaseServer;
+import dev.freno.lab.LabUser;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.SharedLab;
 import java.nio.file.Path;
@@ -122,6 +125,30 @@ class ScriptIT extends ScriptContract {
             })
     void refusalOfMySql_hasNoAdvice(String script, String cause) {
         assertNoAdvice(script, cause);
+    }
+
+    /** The printed statement was refused in turn, because it changes rows twice after a stop. */
+    @Test
+    void advice_forAnAccountWithoutCheckpoints_isOnlyGivenIfTheJobNeedsNone() {
+        LabUser user = new LabUser("pasted_job", "secret");
+        server.execute(
+                "CREATE USER pasted_job IDENTIFIED BY 'secret'", "GRANT SELECT, UPDATE ON pasted.orders TO pasted_job");
+        Sessions sessions = () -> {
+            Connection connection = server.connect(user, "&allowPublicKeyRetrieval=true");
+            connection.setCatalog("pasted");
+            return connection;
+        };
+        try {
+            Refusal adding = catchThrowableOfType(
+                    Refusal.class, () -> Script.check(pasted("UPDATE orders SET total = total + 1"), sessions));
+            assertThat(adding).hasMessageContainingAll("no WHERE", "needs a checkpoint", "GRANT");
+            assertThat(adding.advice()).isEmpty();
+            Refusal clearing = catchThrowableOfType(
+                    Refusal.class, () -> Script.check(pasted("UPDATE orders SET total = 0"), sessions));
+            assertThat(clearing.advice()).containsExactly("UPDATE orders SET total = 0 WHERE true");
+        } finally {
+            server.execute("DROP USER pasted_job");
+        }
     }
 
     @Test

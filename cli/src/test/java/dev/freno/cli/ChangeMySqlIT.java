@@ -70,9 +70,11 @@ class ChangeMySqlIT {
                 "mysql://job@" + server.address() + "/shop",
                 "--ignore-replicas",
                 "--delete-from=found",
-                "--where=id in (select id from t) and sleep(12) = 0")) {
+                // Reads its own table, so the job needs a key list. Only the search has a timeout of an hour.
+                "--where=id <= (select * from (select avg(id) from found) mean)"
+                        + " and sleep(if(@@max_execution_time = 3600000, 12, 0)) = 0")) {
             assertThat(job.awaitExit()).isZero();
-            assertThat(job.out()).contains("Done: 1 row deleted").doesNotContain("retrying");
+            assertThat(job.out()).contains("key list", "Done: 1 row deleted").doesNotContain("retrying");
         }
     }
 
@@ -86,7 +88,7 @@ class ChangeMySqlIT {
                     "grant all on shop.* to job@'%'");
             try (FrenoProcess job = change("--replica=" + replica.address(), "UPDATE t SET n = 1 WHERE {chunk}")) {
                 assertThat(job.awaitExit()).isEqualTo(1);
-                assertThat(job.err()).contains("grant REPLICATION CLIENT. Nothing was changed");
+                assertThat(job.err()).contains("GRANT REPLICATION CLIENT ON *.* TO 'job'@'%'. Nothing was changed");
             }
         }
     }

@@ -2,8 +2,10 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.lab.Eventually;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,5 +24,31 @@ class ChangeRunMariaDbIT extends ChangeRunContract {
             assertThat(job.err()).containsSubsequence("asking ", "Stopped", "0 rows updated", "error: ", "CONSTRAINT");
             assertThat(job.out()).startsWith("{\"Finished\":false,\"StoppedBy\":\"error\",\"Error\":\"127.0.0.1");
         }
+    }
+
+    /** While the job removes duplicates, the application deletes the one copy of an address that was to stay. */
+    @Test
+    void keptRows_giveStatus1_andACommandThatChangesThem(@TempDir Path directory) throws SQLException {
+        execute("create table users (id int primary key, mail int, key (mail))");
+        execute("insert into users select seq, seq % 200 from seq_1_to_400");
+        execute("begin");
+        execute("delete from users where id = 200");
+        execute("select * from users where id = 400 for update"); // the job waits for this lock
+        String duplicate = "exists (select 1 from users older where older.mail = users.mail and older.id < users.id)";
+        String advised;
+        try (FrenoProcess job = change(directory, "--json", "--delete-from=users", "--where", duplicate)) {
+            Eventually.eventually(
+                    "the key list", NodeFixture.SOON, () -> job.err().contains("200 rows match"));
+            execute("commit");
+            assertThat(job.awaitExit()).as(job.logs()).isEqualTo(1);
+            assertThat(job.err()).contains("Stopped: 199 rows deleted.", "error: freno kept 1 row of users");
+            assertThat(job.out()).contains("\"Finished\":false,\"StoppedBy\":\"kept-rows\"", "\"KeptRows\":1,");
+            advised = job.err().substring(job.err().lastIndexOf(" change --"));
+        }
+        assertThat(queryLong("select count(*) from users where id = 400")).isEqualTo(1);
+        try (FrenoProcess shell = FrenoProcess.start(List.of("sh", "-c", "exec \"$@\"" + advised, "sh"), directory)) {
+            assertThat(shell.awaitExit()).as(shell.logs()).isZero();
+        }
+        assertThat(queryLong("select count(*) from users")).isEqualTo(199);
     }
 }

@@ -272,7 +272,7 @@ public final class ChangeRun {
         view.endStopped(
                 startsAnew
                         ? "The same command would start a new job."
-                        : "The same command changes no row again: give it another --name for a new job.");
+                        : "The same command changes no row again. With another --name, it would start over.");
         if (startsAnew) {
             list.end();
             for (ChangeJob job : jobs) {

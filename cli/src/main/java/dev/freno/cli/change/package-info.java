@@ -1,8 +1,18 @@
 /**
- * {@code freno change}: a big delete or update as one command. {@link dev.freno.cli.login.Database} logs in,
- * {@link dev.freno.cli.watch.Replicas} finds the replicas, and {@link dev.freno.cli.change.WatchedDatabase} watches
- * them with a node in this process. The client's engine changes the rows, and {@link dev.freno.cli.change.ChangeRun}
- * shows the progress.
+ * {@code freno change}: a large delete or update as one command. The client's engine changes the rows, and this package
+ * runs it, stops it and reports on it.
+ *
+ * <p>For {@code freno change "DELETE FROM orders WHERE created < '2021-01-01'" --until 06:00}:
+ *
+ * <ol>
+ *   <li>{@code ChangeRun} logs in, and starts {@code WatchedDatabase}, a node in this process that watches the replicas.
+ *   <li>{@code JobList} checks all statements, and makes a job of each.
+ *   <li>{@code ChangeLoop} runs a job chunk by chunk, and waits for the node's permission between chunks. Meanwhile,
+ *       {@code BackgroundCount} counts the matching rows, and {@code ChangeView} shows the progress.
+ *   <li>At 06:00, {@code RunMonitor} sets the {@code StopSwitch}. That ends a wait at once, and {@code
+ *       StatementCanceller} ends a slow statement on the server.
+ *   <li>{@code ChangeView} prints the rows of each table, and what the same command would do next.
+ * </ol>
  */
 @NullMarked
 package dev.freno.cli.change;

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -95,7 +96,7 @@ class DatabaseIT {
     @EnabledIf("isPoolerInstalled")
     void begin_behindAPooler_limitsNobodyElse() throws IOException, SQLException {
         int port = FreePorts.next();
-        try (Program pooler = startPooler(port)) {
+        try (Program pooler = startPooler(port, 1)) {
             Database database = job("127.0.0.1:" + port, "");
             Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
             assertThat(pooler.isAlive()).isTrue();
@@ -108,6 +109,70 @@ class DatabaseIT {
                     assertThat(Sql.text(other, LIMITS)).isEqualTo("0 0 0");
                 }
             }
+        }
+    }
+
+    /** The backend of a transaction differs from the process id that the pooler reports at login. */
+    @Test
+    @EnabledIf("isPoolerInstalled")
+    void stopJob_behindAPooler_cancelsTheSearch_andForbidsItsCommit() throws IOException, SQLException {
+        int port = FreePorts.next();
+        Database database = job("127.0.0.1:" + port, "");
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        try (Program pooler = startPooler(port, 2);
+                JobSessions sessions = new JobSessions(database, ServerRolesIT.PACE, warnings::add)) {
+            Eventually.eventually("the pooler listens", Duration.ofSeconds(20), () -> isReached(database));
+            try (Connection session = sessions.open()) {
+                session.setAutoCommit(false);
+                sessions.begin(session, Sessions.Purpose.SEARCH);
+                sessions.canceller().stopJob(Duration.ZERO);
+                assertThatExceptionOfType(SQLException.class)
+                        .isThrownBy(() -> Sql.text(session, "SELECT pg_sleep(600)"))
+                        .withMessageContaining("due to user request");
+                assertThatExceptionOfType(SQLException.class)
+                        .isThrownBy(session::commit)
+                        .withMessage("the job was stopped");
+            }
+            assertThat(pooler.isAlive()).isTrue();
+            assertThat(warnings).isEmpty();
+        }
+    }
+
+    /** A deferred trigger keeps the commit waiting for a lock until the cancellation has been tried. */
+    @Test
+    void cancel_duringACommit_leavesTheCommitAlone() throws Exception {
+        Database database = job(lab.primary().address(), "");
+        CancellableSession session = CancellableSession.of(database.connect(), true);
+        try (Connection writer = session.proxy();
+                Connection other = database.connect()) {
+            Sql.execute(other, "create table slow_commit (id int)");
+            Sql.execute(
+                    other,
+                    "create function await_lock() returns trigger language plpgsql as"
+                            + " 'begin perform pg_advisory_xact_lock(1); return null; end'");
+            Sql.execute(
+                    other,
+                    "create constraint trigger waits after insert on slow_commit initially deferred"
+                            + " for each row execute function await_lock()");
+            Sql.text(other, "select pg_advisory_lock(1)");
+            writer.setAutoCommit(false);
+            Sql.execute(writer, "insert into slow_commit values (1)");
+            FutureTask<Boolean> commit = new FutureTask<>(() -> {
+                writer.commit();
+                return true;
+            });
+            Thread.ofVirtual().start(commit);
+            Eventually.eventually(
+                    "the commit waits",
+                    Duration.ofSeconds(60),
+                    () -> lab.primary().queryLong("select count(*) from pg_locks where not granted") == 1);
+
+            session.cancel(other);
+            assertThat(session.abandon()).isFalse();
+
+            Sql.text(other, "select pg_advisory_unlock(1)");
+            assertThat(commit.get()).isTrue();
+            assertThat(Sql.text(other, "select count(*) from slow_commit")).isEqualTo("1");
         }
     }
 
@@ -251,12 +316,12 @@ class DatabaseIT {
         }
     }
 
-    private Program startPooler(int port) throws IOException {
+    private Program startPooler(int port, int poolSize) throws IOException {
         Path folder = lab.directory();
         Files.writeString(folder.resolve("users.txt"), "\"job\" \"secret\"");
         Path settings = Files.writeString(folder.resolve("pgbouncer.ini"), """
                 [databases]
-                * = host=127.0.0.1 port=%d pool_size=1
+                * = host=127.0.0.1 port=%d pool_size=%d
                 [pgbouncer]
                 listen_addr = 127.0.0.1
                 listen_port = %d
@@ -265,7 +330,7 @@ class DatabaseIT {
                 pool_mode = transaction
                 unix_socket_dir =
                 """.formatted(
-                        lab.primary().port(), port, folder.resolve("users.txt")));
+                        lab.primary().port(), poolSize, port, folder.resolve("users.txt")));
         List<String> command =
                 new ArrayList<>(List.of(Program.find("pgbouncer").orElseThrow().toString(), settings.toString()));
         if (System.getProperty("user.name").equals("root")) {

@@ -151,7 +151,9 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
         return address + " (" + error
                 + (isRefused
                         ? ". Create the account on that replica, and run there: "
-                                + database.grant(source, Right.READ_POSITION) + ". "
+                                + database.grant(source, Right.READ_POSITION)
+                                + ". Or name another account: --replica USER@HOST, or [freno-replica] in ~/.my.cnf"
+                                + ". "
                                 + ReplicaFlag.adviseOtherAccount(
                                         address, database.url().kind())
                         : "")

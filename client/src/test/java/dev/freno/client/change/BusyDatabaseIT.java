@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
+import java.time.Duration;
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
@@ -137,5 +138,23 @@ class BusyDatabaseIT extends BusyDatabaseContract {
         assertThat(finish(run(new Task.Delete("counters", "id <= 250 AND how_many() > 950", null), as(JOB)))
                         .changed())
                 .isEqualTo(250);
+    }
+
+    /** By default, freno looks for MariaDB's foreign keys only in the database of the job's table. */
+    @Test
+    void childrenFirst_whenTheChildIsInAnotherDatabase_deletesItsRows() throws SQLException {
+        sql(
+                "CREATE DATABASE busy_other",
+                "CREATE TABLE busy_other.uses (n INT, FOREIGN KEY (n) REFERENCES busy.numbers (n))",
+                "INSERT INTO busy_other.uses VALUES (1), (1), (2)");
+        ChangeJob.Options options = new ChangeJob.Options(null, null, Duration.ofMillis(50), 0, true);
+        try (ChangeJob job =
+                new ChangeJob(new Task.Delete("numbers", "n = 1", null), options, this::connect, notices::add)) {
+            finish(job);
+
+            assertThat(count("busy_other.uses")).isOne();
+        } finally {
+            sql("DROP DATABASE busy_other");
+        }
     }
 }

@@ -112,7 +112,8 @@ public final class CascadeReport {
      * ends one chain, which keeps the list short for cycles and for tables that many chains lead to.
      */
     private List<List<ForeignKey>> chains() throws SQLException {
-        Catalog catalog = Catalog.of(transactions.connection(), transactions.dialect());
+        Catalog ownDatabase = Catalog.of(transactions.connection(), transactions.dialect());
+        Catalog catalog = isChildrenFirst ? ownDatabase.inAllDatabases() : ownDatabase;
         List<List<ForeignKey>> chains = new ArrayList<>();
         Set<String> visited = new HashSet<>(Set.of(catalog.fullName(table)));
         Deque<List<ForeignKey>> open = new ArrayDeque<>(List.of(List.of()));

@@ -98,7 +98,7 @@ public record FamilyTable(String table, String name, String target, String lock,
         Reader(Connection connection, Dialect dialect) {
             this.connection = connection;
             this.dialect = dialect;
-            this.catalog = Catalog.of(connection, dialect);
+            this.catalog = Catalog.of(connection, dialect).inAllDatabases();
         }
 
         FamilyTable read(String table) throws SQLException {

@@ -176,7 +176,7 @@ public record ChangePlan(
      */
     public ChangePlan withChildrenFirst(Connection connection, Dialect dialect) throws SQLException {
         Dependencies dependencies = new Dependencies(connection, dialect);
-        Catalog catalog = dependencies.catalog();
+        Catalog catalog = dependencies.catalog().inAllDatabases();
         if (!isDelete()
                 || catalog.foreignKeysTo(key.table()).stream()
                         .allMatch(foreignKey -> foreignKey.onDelete() == ForeignKey.Rule.SET_NULL)) {

@@ -48,7 +48,7 @@ final class SimulateBench extends Bench {
                     simulation.histories() / seconds,
                     simulation.refusals());
             if (failure != null) {
-                out.println(failure.story());
+                out.println(failure.events());
                 throw new BrokenPromiseException(
                         failure.what() + "; repeat it with --histories 1 --seed " + failure.seed());
             }

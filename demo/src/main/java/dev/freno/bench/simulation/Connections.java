@@ -1,6 +1,7 @@
 package dev.freno.bench.simulation;
 
 import dev.freno.core.reading.FailureKind;
+import dev.freno.core.reading.Note;
 import dev.freno.core.reading.Reading;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moments;
@@ -17,17 +18,20 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the node reaches the servers of a {@link World}. Each question takes time on its way there and back, and
- * meanwhile all else goes on. So an answer can be old when it arrives, and the thread that waits for it can stall.
+ * The network between the node and the servers of a {@link World}. A probe and its answer each take time, during which
+ * the world changes. An answer can therefore be outdated when it arrives.
  *
- * @param lag whether the replicas' own word counts while the primary cannot be asked
+ * @param random chooses the latencies; it is the node's generator, because the node decides how many probes there are
+ * @param lag whether {@code Seconds_Behind_Source} is used while the primary cannot be probed
  * @param deadline how long an answer may take
  */
-record Connections(World world, Lag lag, Duration deadline) implements ServerSettings {
+record Connections(World world, RandomGenerator random, Lag lag, Duration deadline) implements ServerSettings {
     private static final long MICRO = 1_000;
+    private static final Note SHUTDOWN = Note.of("Server shutdown in progress");
 
     @Override
     public Lag lag(int metric) {
@@ -40,14 +44,14 @@ record Connections(World world, Lag lag, Duration deadline) implements ServerSet
     }
 
     private ServerSession connect(InstanceKey address) throws ServerException {
-        Scheduler turns = world.turns;
+        Scheduler scheduler = world.scheduler;
         Database server = world.addresses.get(address);
-        turns.await(turns.timeout(latency()));
+        scheduler.await(scheduler.timeout(latency()));
         if (server == null || server.health == Database.Health.DEAD || server.isCutOff) {
-            turns.await(turns.timeout(deadline.toNanos()));
+            scheduler.await(scheduler.timeout(deadline.toNanos()));
             throw ServerException.unreachable(new SocketTimeoutException("connect timed out"));
         }
-        if (server.health == Database.Health.STOPPED) {
+        if (server.health == Database.Health.STOPPED || server.health == Database.Health.SHUTTING_DOWN) {
             throw ServerException.unreachable(new ConnectException("connection refused"));
         }
         Session session = new Session(server);
@@ -61,31 +65,29 @@ record Connections(World world, Lag lag, Duration deadline) implements ServerSet
         return session;
     }
 
-    /**
-     * Mostly less than a millisecond, and now and then so long that much has changed meanwhile: a packet was lost, or a
-     * thread stalls.
-     */
+    /** Usually less than a millisecond. During incidents it can be seconds, as when a packet is lost. */
     private long latency() {
-        int kind = world.isCalm ? 0 : world.random.nextInt(1_000);
+        int kind = world.isRepaired ? 0 : random.nextInt(1_000);
         int millis = kind < 960 ? 1 : kind < 996 ? 20 : kind < 999 ? 500 : 3_000;
-        return MICRO * (50 + world.random.nextInt(500 * millis));
+        return MICRO * (50 + random.nextInt(500 * millis));
     }
 
-    /** A connection stays with its server, whatever becomes of the address. */
+    /** A connection, which stays with its server even if the address moves to another one. */
     private final class Session implements ServerSession {
         private final Database server;
         private final int starts;
-        private final InetAddress place;
-        private @Nullable InstanceKey reported;
+        private final InetAddress machine;
+        /** The replication source in the last answer about the replication status. */
+        private @Nullable InstanceKey reportedSource;
 
         Session(Database server) {
             this.server = server;
             this.starts = server.starts;
-            this.place = server.place;
+            this.machine = server.machine;
         }
 
-        /** What is on its way. */
-        private static final class Question {
+        /** A probe in flight. */
+        private static final class Probe {
             boolean isAnswered;
             boolean isBroken;
         }
@@ -93,47 +95,60 @@ record Connections(World world, Lag lag, Duration deadline) implements ServerSet
         @Override
         public ServerState look() throws ServerException {
             return Objects.requireNonNull(answer(() -> {
-                reported = server.follows;
+                if (isShuttingDown()) {
+                    return ServerState.refusing(world.dialect.id(server), FailureKind.QUERY, SHUTDOWN)
+                            .on(server.name);
+                }
+                reportedSource = server.sourceAddress;
                 return world.dialect.state(server);
             }));
         }
 
         @Override
         public LatestWrite written() throws ServerException {
-            return Objects.requireNonNull(answer(() -> world.dialect.written(server)));
+            return Objects.requireNonNull(
+                    answer(() -> isShuttingDown() ? LatestWrite.failed(SHUTDOWN) : world.dialect.written(server)));
         }
 
         @Override
         public @Nullable Reading ask(int metric, long askedNanos) throws ServerException {
             boolean showsSource = !(world.dialect instanceof PostgresDialect);
-            return answer(() -> showsSource && !Objects.equals(reported, server.follows) ? null : ownLag(askedNanos));
+            return answer(() ->
+                    showsSource && !Objects.equals(reportedSource, server.sourceAddress) ? null : ownLag(askedNanos));
         }
 
-        /** By what has arrived from its source, however old that is. */
+        /** The lag that a replica reports: behind its direct source, however far that source is behind. */
         private Reading ownLag(long askedNanos) {
             Database source = server.source;
-            if (server.follows == null) {
+            if (isShuttingDown()) {
+                return new Reading.Failure(FailureKind.QUERY, SHUTDOWN, askedNanos);
+            }
+            if (server.sourceAddress == null) {
                 return new Reading.Failure(FailureKind.NOT_A_REPLICA, "it replicates from no server", askedNanos);
             }
             if (source == null) {
                 return new Reading.Failure(FailureKind.REPLICATION_BROKEN, "it is not connected", askedNanos);
             }
-            long sinceNanos = server.read < source.log.size()
-                    ? source.log.get(server.read).atNanos()
-                    : world.turns.nowNanos();
-            return new Reading.Value((world.turns.nowNanos() - sinceNanos) / 1e9, askedNanos);
+            long sinceNanos = server.nextInSourceLog < source.log.size()
+                    ? source.log.get(server.nextInSourceLog).atNanos()
+                    : world.scheduler.nowNanos();
+            return new Reading.Value((world.scheduler.nowNanos() - sinceNanos) / 1e9, askedNanos);
+        }
+
+        private boolean isShuttingDown() {
+            return server.health == Database.Health.SHUTTING_DOWN;
         }
 
         @Override
         public InetAddress address() {
-            return place;
+            return machine;
         }
 
-        private <T> @Nullable T answer(Supplier<@Nullable T> question) throws ServerException {
+        private <T> @Nullable T answer(Supplier<@Nullable T> query) throws ServerException {
             @SuppressWarnings("unchecked")
             @Nullable T[] answer = (T[]) new Object[1];
             if (!isAnswered(() -> {
-                answer[0] = question.get();
+                answer[0] = query.get();
                 return true;
             })) {
                 throw new ServerException(FailureKind.TIMEOUT, "no answer in time", Retry.SOON);
@@ -141,28 +156,30 @@ record Connections(World world, Lag lag, Duration deadline) implements ServerSet
             return answer[0];
         }
 
-        /** Whether there is an answer within the deadline. */
-        boolean isAnswered(Supplier<Boolean> question) throws ServerException {
-            Question asked = new Question();
-            Scheduler.Planned timeout = world.turns.timeout(deadline.toNanos());
-            world.turns.in(latency(), () -> arrive(asked, question, timeout));
-            world.turns.await(timeout);
-            if (asked.isBroken) {
+        /** Sends a probe, and returns whether the answer arrives within the deadline. */
+        boolean isAnswered(Supplier<Boolean> query) throws ServerException {
+            Probe probe = new Probe();
+            Scheduler.Planned timeout = world.scheduler.timeout(deadline.toNanos());
+            world.scheduler.after(latency(), () -> arrive(probe, query, timeout));
+            world.scheduler.await(timeout);
+            if (probe.isBroken) {
                 throw new ServerException(FailureKind.QUERY, "the connection is lost", Retry.SOON);
             }
-            return asked.isAnswered;
+            return probe.isAnswered;
         }
 
-        private void arrive(Question asked, Supplier<Boolean> question, Scheduler.Planned timeout) {
-            if (server.health == Database.Health.STOPPED || server.starts != starts) {
-                asked.isBroken = true;
-                world.turns.wake(timeout, latency());
-            } else if (server.isReachable()) {
-                asked.isAnswered = question.get();
-                world.turns.wake(timeout, latency());
+        private void arrive(Probe probe, Supplier<Boolean> query, Scheduler.Planned timeout) {
+            // PostgreSQL ends its sessions at the start of a shutdown, whereas MySQL answers them with errors.
+            boolean hasEndedSessions = isShuttingDown() && world.dialect instanceof PostgresDialect;
+            if (server.health == Database.Health.STOPPED || server.starts != starts || hasEndedSessions) {
+                probe.isBroken = true;
+                world.scheduler.wake(timeout, latency());
+            } else if (server.isReachable() || (isShuttingDown() && !server.isCutOff)) {
+                probe.isAnswered = query.get();
+                world.scheduler.wake(timeout, latency());
             } else if (server.health != Database.Health.DEAD) {
-                // It has the question, and answers it as soon as it can.
-                world.turns.in(World.MILLI, () -> arrive(asked, question, timeout));
+                // The server is frozen or cut off, and answers as soon as that ends.
+                world.scheduler.after(5 * World.MILLI, () -> arrive(probe, query, timeout));
             }
         }
 

@@ -1,112 +1,124 @@
 package dev.freno.bench.simulation;
 
+import dev.freno.core.position.Position;
 import dev.freno.core.store.InstanceKey;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A database server: how it is, what it has, and whom it follows. */
+/** A simulated database server: its health, its transactions and its replication channel. */
 final class Database {
-    /** What becomes of a question to it. */
+    /** How the server reacts to connections and queries. */
     enum Health {
         RUNNING,
-        /** Its machine says that nothing listens there. */
+        /** A clean shutdown is under way: queries fail, but replicas still receive the rest of the log. */
+        SHUTTING_DOWN,
+        /** The process has ended, so that its machine refuses connections. */
         STOPPED,
-        /** Takes connections, and says nothing. */
+        /** The server accepts connections, but does not answer. */
         FROZEN,
-        /** Its machine is gone: no answer at all. */
+        /** The machine is gone, so that even connecting times out. */
         DEAD
     }
 
     static final int FULL_SPEED = 100;
-
     static final int PORT = 3306;
 
     final String name;
-    /** Its machine, for which its address stands. */
-    InetAddress place;
-
     InstanceKey address;
-    /** How often it was started: connections do not outlive that. */
+    /** The IP address to which the host name of {@link #address} resolves. */
+    InetAddress machine;
+
+    /** How often the server was restarted. A restart breaks all its connections. */
     int starts;
-    /** How often it got all data of another one. */
-    int copies;
 
-    /** Of PostgreSQL: with which others it has a common origin. */
-    String cluster = "7";
+    private int rebuilds;
 
-    /** By what others know it: its own name, unless its disk is a copy of another server's. */
-    String identity;
+    /** PostgreSQL's system identifier. */
+    String systemIdentifier = "7";
+
+    /** The variable part of MySQL's {@code server_uuid}. A cloned disk carries that of the original. */
+    String uuid;
 
     Health health = Health.RUNNING;
-    /** Whether nothing gets from the node to it, or back. */
+    /** Whether the network between the node and this server is down. Replication is not affected. */
     boolean isCutOff;
-
-    /**
-     * When the node could ask it for the first time since another server took over; {@link Long#MAX_VALUE} for not yet.
-     */
-    long reachedNanos;
-
-    /** When it last began to follow another one after it had followed nobody. */
-    long ledNanos = Long.MIN_VALUE / 2;
-    /** When the node could not ask it at last. */
-    long silentNanos;
-
-    /** When the node was last right to leave it out. */
-    long leftOutNanos = Long.MIN_VALUE;
 
     boolean isReadOnly = true;
 
-    // What it has.
+    /** The replication domain in which this relay writes a heartbeat of its own; null if it writes none. */
+    @Nullable String heartbeatDomain;
+
+    // The transactions of the server.
+
+    /** The binary log or WAL, in the order of the commits on this server. */
     List<Write> log = new ArrayList<>();
-    BitSet has = new BitSet();
-    TransactionRanges numbers = new TransactionRanges();
-    /** By whom the last transaction of each domain was written. */
-    Map<String, String> lastWriters = new TreeMap<>();
 
-    /** Of PostgreSQL, whose history it has: each primary begins another one. */
+    TransactionRanges ranges = new TransactionRanges();
+    /** The last transaction of each domain in the log: MariaDB's {@code gtid_binlog_pos}. */
+    Map<String, Write> lastLogged = new TreeMap<>();
+    /** The same without the server's own local transactions: MariaDB's {@code gtid_slave_pos}. */
+    Map<String, Write> lastApplied = new TreeMap<>();
+    /** PostgreSQL's timeline. */
     long timeline = 1;
+    /** How many transactions at the start of the primary's log this server is known not to lack. */
+    int verifiedPrefix;
+    /** The parsed GTID set, kept because probes are more frequent than writes; null after a change. */
+    @Nullable Position cachedPosition;
 
-    /** Up to where it has the log of the server that the jobs write to. */
-    int complete;
+    private BitSet executed = new BitSet();
 
-    // Whom it follows.
-    @Nullable InstanceKey follows;
-    /** The server at the other end of its connection; null while there is none. */
+    // The replication channel.
+
+    /** The configured replication source; null if there is no channel. */
+    @Nullable InstanceKey sourceAddress;
+    /** The server at the other end of the channel's connection; null while the channel is disconnected. */
     @Nullable Database source;
-    /** That of the last connection. */
+    /** The source of the last connection, whose id the replication status still shows. */
     @Nullable Database lastSource;
-
-    int startsOfSource;
-    /** Up to where it has read the log of that one. */
-    int read;
-
-    /** Whether somebody has stopped its replication, so that it does not connect again. */
-    boolean isDetached;
-
-    /** Until when it applies nothing. */
+    /** The {@link #starts} of the source when the channel connected. */
+    int sourceStarts;
+    /** The index in the source's log of the next transaction to read. */
+    int nextInSourceLog;
+    /** The entries of {@link #lastApplied} that the channel has not yet passed in the source's log. */
+    final Map<String, Write> resumeAfter = new HashMap<>();
+    /** Whether an operator has stopped the channel, so that it does not reconnect. */
+    boolean isReplicationStopped;
+    /** The applier makes no progress until this instant. */
     long stalledUntilNanos;
-    /** How many transactions it applies at a time. */
+    /** How many transactions the applier reads in each step of the world. */
     int speed = FULL_SPEED;
+
+    // What the oracle needs to decide what the node could have known.
+
+    /** When the server was first reachable after the last promotion; {@link Long#MAX_VALUE} if it has not been yet. */
+    long reachedNanos;
+    /** When the server last got a replication channel after having none. */
+    long demotedNanos = Long.MIN_VALUE / 2;
+    /** When the node last could not reach the server. */
+    long unreachableNanos;
+    /** When the server was last skipped or not listed. */
+    long leftOutNanos = Long.MIN_VALUE;
 
     Database(int number) {
         name = "db" + number;
-        identity = name + "-0";
+        uuid = name + "-0";
         move(name, number);
     }
 
-    /** It is on another machine from now on. */
-    void move(String host, int number) {
+    /** Gives the server another host name and another IP address. */
+    void move(String host, int machineNumber) {
         address = new InstanceKey(host, PORT);
-        place = machine(number);
+        machine = ipAddress(machineNumber);
     }
 
-    private static InetAddress machine(int number) {
+    private static InetAddress ipAddress(int number) {
         try {
             return InetAddress.getByAddress(new byte[] {10, 0, (byte) (number >> 8), (byte) number});
         } catch (UnknownHostException impossible) {
@@ -118,48 +130,67 @@ final class Database {
         return health == Health.RUNNING;
     }
 
-    /** Whether the node can ask it. */
+    /** Whether the node's probes are answered. */
     boolean isReachable() {
         return isRunning() && !isCutOff;
     }
 
-    void add(Write write) {
-        if (!has.get(write.place())) {
-            has.set(write.place());
-            log.add(write);
-            numbers.add(write.writer(), write.number());
-            lastWriters.put(write.domain(), write.writer());
+    boolean hasExecuted(Write write) {
+        return executed.get(write.index());
+    }
+
+    /** Commits a transaction that a client has sent to this server. */
+    void commit(Write write) {
+        append(write);
+        if (!write.isLocal()) {
+            lastApplied.put(write.domain(), write);
         }
     }
 
-    /** Gets all data of another one instead of its own. */
-    void copy(Database other) {
+    /** Applies a replicated transaction, unless the server has executed it before. */
+    void apply(Write write) {
+        if (!hasExecuted(write)) {
+            append(write);
+            lastApplied.put(write.domain(), write);
+        }
+    }
+
+    private void append(Write write) {
+        executed.set(write.index());
+        log.add(write);
+        ranges.add(write.writer(), write.number());
+        lastLogged.put(write.domain(), write);
+        cachedPosition = null;
+    }
+
+    /** Replaces all data by a backup of another server. */
+    void rebuildFrom(Database original) {
         log = new ArrayList<>();
-        has = new BitSet();
-        numbers = new TransactionRanges();
-        lastWriters = new TreeMap<>();
-        other.log.forEach(this::add);
-        timeline = other.timeline;
-        complete = 0;
-        isItself();
+        executed = new BitSet();
+        ranges = new TransactionRanges();
+        lastLogged = new TreeMap<>();
+        lastApplied = new TreeMap<>();
+        cachedPosition = null;
+        original.log.forEach(this::apply);
+        timeline = original.timeline;
+        verifiedPrefix = 0;
+        restartWithNewUuid();
     }
 
-    /** Others know it by a name of its own from now on. */
-    void isItself() {
+    void restartWithNewUuid() {
         starts++;
-        copies++;
-        identity = name + "-" + copies;
+        rebuilds++;
+        uuid = name + "-" + rebuilds;
     }
 
-    /** Its disk is a copy of another server's, with what the others know that one by. */
-    void copyWhole(Database other) {
-        copy(other);
-        identity = other.identity;
+    /** Replaces the disk by a snapshot of another server's disk, including {@code auto.cnf}. */
+    void cloneDiskOf(Database original) {
+        rebuildFrom(original);
+        uuid = original.uuid;
     }
 
-    /** Whether others still know it by the name of the server whose disk was copied. */
-    boolean isCopy() {
-        return !identity.startsWith(name + "-");
+    boolean hasClonedUuid() {
+        return !uuid.startsWith(name + "-");
     }
 
     void disconnect() {

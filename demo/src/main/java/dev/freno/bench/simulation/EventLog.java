@@ -6,20 +6,30 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** What has happened in a history, in sentences, which are built only if they are printed. */
+/** The events of a history, for the report of a wrong answer. The text is only built if it is printed. */
 final class EventLog {
     private static final double NANOS = 1e9;
 
     private final List<Line> lines = new ArrayList<>();
 
-    private record Line(long atNanos, Supplier<String> sentence) {
+    private record Line(long atNanos, boolean isOfNode, Supplier<String> sentence) {
         String text() {
-            return String.format(Locale.ROOT, "%7.3f s  %s", atNanos / NANOS - 1, sentence.get());
+            String prefix = isOfNode ? "               the node: " : "";
+            return String.format(Locale.ROOT, "%7.3f s  %s%s", atNanos / NANOS - 1, prefix, sentence.get());
         }
     }
 
-    void tell(long atNanos, Supplier<String> sentence) {
-        lines.add(new Line(atNanos, sentence));
+    void addWorldEvent(long atNanos, String sentence) {
+        lines.add(new Line(atNanos, false, () -> sentence));
+    }
+
+    void addNodeEvent(long atNanos, Supplier<String> sentence) {
+        lines.add(new Line(atNanos, true, sentence));
+    }
+
+    /** What happened to the servers and was done to the node, without the node's own events. */
+    List<String> worldEvents() {
+        return lines.stream().filter(line -> !line.isOfNode()).map(Line::text).toList();
     }
 
     @Override

@@ -1,29 +1,24 @@
 package dev.freno.bench.simulation;
 
-/** What is to happen to a {@link World} after a while, unless all is put in order by then. */
+/** The later steps of incidents, such as the restart of a failed server. A general repair cancels them all. */
 final class FollowUps {
     private final World world;
-    /** Changes when all is put in order. */
-    private int era;
+    private int cancellations;
 
     FollowUps(World world) {
         this.world = world;
     }
 
-    int chance(int bound) {
-        return world.random.nextInt(bound);
-    }
-
-    void later(int millis, Runnable what) {
-        int planned = era;
-        world.turns.in(millis * World.MILLI, () -> {
-            if (era == planned) {
-                what.run();
+    void after(int millis, Runnable step) {
+        int cancellationsBefore = cancellations;
+        world.scheduler.after(millis * World.MILLI, () -> {
+            if (cancellations == cancellationsBefore) {
+                step.run();
             }
         });
     }
 
-    void forget() {
-        era++;
+    void cancelAll() {
+        cancellations++;
     }
 }

@@ -8,99 +8,99 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a simulated store, which its seed decides: troubles, and a while in which all is well, once or more. */
+/**
+ * One run of a simulated store. It has one or two rounds of incidents, each of 5 to 20 seconds. Before the first round
+ * and after each one, the store is healthy for six seconds, in the last of which every check must be allowed.
+ */
 final class History {
     private static final List<Supplier<Dialect>> DIALECTS =
             List.of(MySqlDialect::new, MariaDbDialect::new, PostgresDialect::new);
     private static final long SECOND = 1_000_000_000;
 
-    private final EventLog story = new EventLog();
-    private final Scheduler turns = new Scheduler();
-    private final SplittableRandom random;
+    private final EventLog events = new EventLog();
+    private final Scheduler scheduler = new Scheduler();
     private final World world;
     private final SimulatedNode node;
-    private final Incidents troubles;
+    private final Incidents incidents;
     private final Oracle oracle;
-    private int rounds;
+    private int roundsLeft;
 
     /**
-     * What has come of it.
+     * The outcome of a history.
      *
-     * @param wrong what the node has answered wrongly; null for nothing
-     * @param refusals how often a job had to be refused, and was
-     * @param needless for how long jobs were refused although all was well
+     * @param wrong a description of the node's first wrong answer; null if there was none
+     * @param refusals how often a check had to be refused because of lag, and was
      */
-    record Result(@Nullable String wrong, int refusals, NeedlessRefusals needless, EventLog story) {}
+    record Result(@Nullable String wrong, int refusals, NeedlessRefusals needless, EventLog events) {}
 
-    private History(long seed, double strictness, HttpFetcher fetcher) {
-        random = new SplittableRandom(seed);
-        Dialect dialect = DIALECTS.get(random.nextInt(DIALECTS.size())).get();
-        int size = 2 + random.nextInt(3);
-        world = new World(dialect, size, isAmbiguous(seed), turns, story, random);
-        HostDiscovery names = new HostDiscovery(world);
-        SimulatedNode.Settings settings = SimulatedNode.Settings.of(random);
-        world.tell(dialect + " with " + size + " servers, threshold " + settings.threshold() + " s");
-        node = new SimulatedNode(world, names, settings, fetcher);
-        troubles = new Incidents(world, names, node);
-        oracle = new Oracle(world, names, node, strictness);
-        rounds = 1 + random.nextInt(2);
-        turns.beforeEach(oracle::look);
-        ask();
-        turns.in(Oracle.HEALED_NANOS, this::beWell);
+    private History(long worldSeed, long nodeSeed, double strictness, HttpFetcher fetcher) {
+        SplittableRandom worldRandom = new SplittableRandom(worldSeed);
+        Dialect dialect = DIALECTS.get(worldRandom.nextInt(DIALECTS.size())).get();
+        world = new World(dialect, scheduler, events, worldRandom);
+        HostDiscovery discovery = new HostDiscovery(world);
+        SimulatedNode.Settings settings = SimulatedNode.Settings.random(world);
+        world.log("the threshold is " + settings.threshold() + " s, and the lag is measured " + settings.lag());
+        node = new SimulatedNode(world, discovery, settings, new SplittableRandom(nodeSeed).split(), fetcher);
+        incidents = new Incidents(world, discovery, node);
+        oracle = new Oracle(world, discovery, node, strictness);
+        roundsLeft = 1 + world.chance(2);
+        scheduler.beforeEach(oracle::verify);
+        sendChecks();
+        scheduler.after(Oracle.RECOVERY_NANOS, this::startHealthySecond);
     }
 
-    /** Others stay as they were played before there were such histories, so that their seeds still repeat them. */
-    private static boolean isAmbiguous(long seed) {
-        return seed % 5 == 2;
-    }
-
-    /** @param strictness the share of the threshold that is demanded */
-    static Result run(long seed, double strictness, HttpFetcher fetcher) {
-        History history = new History(seed, strictness, fetcher);
+    /**
+     * Runs a history to its end, or to its first wrong answer.
+     *
+     * @param worldSeed determines the servers, the configuration and the incidents
+     * @param nodeSeed determines the latencies of probes, and the node's own random choices
+     * @param strictness the share of the threshold that the oracle allows; 1 is what the node promises
+     */
+    static Result run(long worldSeed, long nodeSeed, double strictness, HttpFetcher fetcher) {
+        History history = new History(worldSeed, nodeSeed, strictness, fetcher);
         String wrong;
         try {
-            history.turns.run();
+            history.scheduler.run();
             wrong = history.oracle.wrong();
         } catch (RuntimeException | Error bug) {
             StringWriter trace = new StringWriter();
             bug.printStackTrace(new PrintWriter(trace));
             wrong = trace.toString();
         }
-        return new Result(wrong, history.oracle.refusals(), history.oracle.needless(), history.story);
+        return new Result(wrong, history.oracle.refusals(), history.oracle.needless(), history.events);
     }
 
-    /** Some job asks now and then, whatever happens. */
-    private void ask() {
-        oracle.ask();
-        turns.in((1 + random.nextInt(300)) * World.MILLI, this::ask);
+    /** Jobs send a check every 150 ms on average, whatever happens. */
+    private void sendChecks() {
+        oracle.sendCheck();
+        scheduler.after((1 + world.chance(300)) * World.MILLI, this::sendChecks);
     }
 
-    /** All has been well for long enough, and is so for a moment longer. */
-    private void beWell() {
-        oracle.expectPermission();
-        int harmless = random.nextInt(3);
-        for (int i = 0; i < harmless; i++) {
-            turns.in(random.nextInt(500) * World.MILLI, troubles::happenHarmlessly);
+    private void startHealthySecond() {
+        oracle.startDemandingPermission();
+        for (int left = world.chance(3); left > 0; left--) {
+            scheduler.after(world.chance(500) * World.MILLI, incidents::startHarmlessEvent);
         }
-        turns.in(SECOND, this::beInTrouble);
+        scheduler.after(SECOND, this::startRound);
     }
 
-    private void beInTrouble() {
-        oracle.expectTrouble();
-        if (rounds == 0) {
+    private void startRound() {
+        oracle.stopDemandingPermission();
+        if (roundsLeft == 0) {
             node.close();
-            turns.end();
+            scheduler.end();
             return;
         }
-        rounds--;
-        world.isCalm = false;
-        long length = (5 + random.nextInt(15)) * SECOND;
-        for (long at = 0; at < length; at += (50 + random.nextInt(random.nextBoolean() ? 500 : 5_000)) * World.MILLI) {
-            turns.in(at, troubles::happen);
+        roundsLeft--;
+        world.isRepaired = false;
+        incidents.endMaintenance();
+        long length = (5 + world.chance(15)) * SECOND;
+        for (long at = 0; at < length; at += (50 + world.chance(world.chance(2) == 0 ? 500 : 5_000)) * World.MILLI) {
+            scheduler.after(at, incidents::startIncident);
         }
-        turns.in(length, () -> {
-            troubles.end();
-            turns.in(Oracle.HEALED_NANOS, this::beWell);
+        scheduler.after(length, () -> {
+            incidents.repair();
+            scheduler.after(Oracle.RECOVERY_NANOS, this::startHealthySecond);
         });
     }
 }

@@ -12,93 +12,125 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A proxy that names the hosts of the store, and may take out one that is in order, or not answer. */
+/** A proxy that lists the hosts of the store. It can omit a healthy host, answer late, or fail. */
 final class HostDiscovery implements HostSource {
-    /** A host in doubt leaves the store when it has been silent for three seconds. */
+    static final long NEVER = Long.MAX_VALUE;
+
+    /** The node drops an omitted host that has been unreachable for three seconds. One second is added as a margin. */
     private static final long SILENCE_NANOS = 4_000_000_000L;
 
     private final World world;
-    /** Those that it does not name at present, and whether an operator has taken them out on purpose. */
-    private final Map<Database, Boolean> missing = new HashMap<>();
+    /** The first primary if the store only lists its replicas; null if the store lists all servers. */
+    private final @Nullable Database neverListed;
+    /** The hosts that the proxy omits at present, and whether an operator has taken them out on purpose. */
+    private final Map<Database, Boolean> omitted = new HashMap<>();
 
-    private final Map<Database, Told> told = new HashMap<>();
-    private final Set<InstanceKey> former = new HashSet<>();
+    private final Map<Database, Listing> listings = new HashMap<>();
+    private final Set<InstanceKey> retiredAddresses = new HashSet<>();
     private boolean fails;
     private long latencyNanos;
+    private int nodeRestarts;
+    /** Whether the node has fetched a list since it was started. */
+    private boolean hasNodeFetched;
 
     /**
-     * What the node knows of a host.
+     * What the node has fetched about a host.
      *
-     * @param atNanos since when it was named
-     * @param doubtedNanos since when it is not named any more, and counts while it answers; null while it is
+     * @param listedNanos since when the host has been listed
+     * @param omittedNanos since when the host has been omitted, and only counts while it answers; {@link #NEVER} while
+     *     it is listed
      */
-    private record Told(
-            InstanceKey address, long atNanos, @Nullable Long doubtedNanos) {}
+    private record Listing(InstanceKey address, long listedNanos, long omittedNanos) {}
 
     HostDiscovery(World world) {
         this.world = world;
+        // With two servers, a switchover would leave no replica in the list. For PostgreSQL, the manual demands all.
+        boolean mayListOnlyReplicas = world.servers.size() > 2 && !(world.dialect instanceof PostgresDialect);
+        neverListed = mayListOnlyReplicas && world.chance(3) == 0 ? world.primary : null;
+        if (neverListed != null) {
+            world.log("the store does not list " + neverListed);
+        }
     }
 
-    void leaveOut(Database server, boolean onPurpose) {
-        missing.put(server, onPurpose);
+    void unlist(Database server, boolean onPurpose) {
+        omitted.put(server, onPurpose);
     }
 
-    void name(Database server) {
-        missing.remove(server);
+    void list(Database server) {
+        omitted.remove(server);
     }
 
-    void forget(InstanceKey address) {
-        former.add(address);
+    /** Whether the store lists the server when the proxy works properly. */
+    boolean isListed(Database server) {
+        return server != neverListed;
     }
 
-    void answer(boolean answers, long afterNanos) {
+    void retireAddress(InstanceKey address) {
+        retiredAddresses.add(address);
+    }
+
+    void setAnswering(boolean answers, long afterNanos) {
         fails = !answers;
         latencyNanos = afterNanos;
     }
 
-    /**
-     * Since when the node knows that a server belongs to the store; null if it does not, or nobody can demand that it
-     * counts.
-     */
-    @Nullable Long knownSinceNanos(Database server) {
-        Told last = told.get(server);
-        if (last == null || !last.address().equals(server.address)) {
-            return null;
-        }
-        boolean mayHaveLeft = last.doubtedNanos() != null && server.silentNanos >= last.doubtedNanos() - SILENCE_NANOS;
-        return mayHaveLeft ? null : (Long) last.atNanos();
+    boolean answersAtOnce() {
+        return !fails && latencyNanos == 0;
     }
 
-    /** By which address the node knows a server. */
-    InstanceKey address(Database server) {
-        Told last = told.get(server);
-        return last == null ? server.address : last.address();
+    /** A restarted node does not remember the hosts that the proxy omits. */
+    void nodeRestarted() {
+        nodeRestarts++;
+        hasNodeFetched = false;
+    }
+
+    /** Since when the node has known that a server belongs to the store; {@link #NEVER} if it need not know that. */
+    long knownSinceNanos(Database server) {
+        Listing listing = listings.get(server);
+        if (listing == null || !listing.address().equals(server.address)) {
+            return NEVER;
+        }
+        boolean mayBeDropped = server.unreachableNanos >= listing.omittedNanos() - SILENCE_NANOS;
+        return mayBeDropped ? NEVER : listing.listedNanos();
+    }
+
+    /** The address under which the node last fetched a server. */
+    InstanceKey knownAddress(Database server) {
+        Listing listing = listings.get(server);
+        return listing == null ? server.address : listing.address();
     }
 
     @Override
     public HostList fetch(Duration deadline) throws FetchException {
-        world.turns.await(world.turns.timeout(latencyNanos));
-        if (fails) {
+        int restartsBefore = nodeRestarts;
+        world.scheduler.await(world.scheduler.timeout(latencyNanos));
+        if (fails || nodeRestarts != restartsBefore) {
             throw new FetchException("the proxy does not answer");
         }
-        long now = world.turns.nowNanos();
+        if (!hasNodeFetched) {
+            listings.keySet().removeAll(omitted.keySet());
+            hasNodeFetched = true;
+        }
+        long now = world.scheduler.nowNanos();
         Set<InstanceKey> hosts = new LinkedHashSet<>();
-        // While all is well, the proxy knows that a server has moved. Otherwise its former address counts until it has
-        // been silent for a while.
-        Set<InstanceKey> removed = new HashSet<>(world.isCalm ? former : Set.of());
+        // After a repair, the proxy reports the former address of a renamed server as removed. During incidents it only
+        // omits that address, which then counts until it has been unreachable for a while.
+        Set<InstanceKey> removed = new HashSet<>(world.isRepaired ? retiredAddresses : Set.of());
         world.neighbours.forEach(server -> hosts.add(server.address));
         for (Database server : world.servers) {
-            Told last = told.get(server);
-            Long since = knownSinceNanos(server);
-            Boolean onPurpose = missing.get(server);
+            if (!isListed(server)) {
+                continue;
+            }
+            Listing last = listings.get(server);
+            Boolean onPurpose = omitted.get(server);
             if (onPurpose == null) {
                 hosts.add(server.address);
-                told.put(server, new Told(server.address, since == null ? now : since, null));
+                listings.put(server, new Listing(server.address, Math.min(now, knownSinceNanos(server)), NEVER));
             } else if (onPurpose) {
                 removed.add(server.address);
-                told.remove(server);
-            } else if (last != null && last.doubtedNanos() == null) {
-                told.put(server, new Told(last.address(), last.atNanos(), now));
+                listings.remove(server);
+            } else if (last != null && last.omittedNanos() == NEVER) {
+                listings.put(server, new Listing(last.address(), last.listedNanos(), now));
             }
         }
         return new HostList(hosts, Map.of(), removed, Duration.ZERO, null);

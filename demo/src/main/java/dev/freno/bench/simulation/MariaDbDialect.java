@@ -2,11 +2,17 @@ package dev.freno.bench.simulation;
 
 import dev.freno.core.position.Position;
 import dev.freno.server.stores.mysql.MariaDbPosition;
-import java.util.stream.Collectors;
+import dev.freno.server.stores.topology.LatestWrite;
+import java.util.Map;
 
-/** MariaDB with GTIDs in two replication domains. */
+/** MariaDB with GTIDs in several replication domains, {@code log_slave_updates}, and no strict mode. */
 final class MariaDbDialect implements Dialect {
-    private long highest;
+    private long highestNumber;
+
+    @Override
+    public boolean sendsAllMissingTransactions() {
+        return false;
+    }
 
     @Override
     public String id(Database server) {
@@ -19,27 +25,51 @@ final class MariaDbDialect implements Dialect {
     }
 
     /**
-     * All servers count on from what they have in the domain. Here none gives a lost number to another transaction: the node needs a second to notice that a replica
-     * has the lost one.
+     * A real server continues from the highest number in its own log, and so can reuse the number of a lost
+     * transaction. The simulation never does, because the node needs a second to notice that a replica has the lost
+     * transaction and not the new one.
      */
     @Override
-    public long number(Database server, String domain) {
-        return ++highest;
+    public long nextNumber(Database server, String domain) {
+        return ++highestNumber;
     }
 
-    /** The source has to know the last transaction of the follower in each domain. */
+    /** The source must find the replica's last transaction of each domain in its own log. */
     @Override
-    public boolean canFollow(Database follower, Database source) {
-        return follower.lastWriters.values().stream()
-                .allMatch(writer -> follower.numbers.last(writer) <= source.numbers.last(writer));
+    public boolean canReplicate(Database replica, Database source) {
+        return replica.lastApplied.values().stream().allMatch(source::hasExecuted);
     }
 
     @Override
     public Position position(Database server) {
-        String last = server.lastWriters.values().stream()
-                .map(writer -> writer + "-" + server.numbers.last(writer))
-                .collect(Collectors.joining(","));
-        return MariaDbPosition.of(last + ";" + server.numbers.lastOfEach(), false);
+        Position position = server.cachedPosition;
+        if (position == null) {
+            position = parse(server.lastApplied, server);
+            server.cachedPosition = position;
+        }
+        return position;
+    }
+
+    @Override
+    public LatestWrite written(Database server) {
+        MariaDbPosition logged = server.lastLogged.equals(server.lastApplied)
+                ? (MariaDbPosition) position(server)
+                : parse(server.lastLogged, server);
+        String writer = server.sourceAddress == null ? "" : id(server);
+        return new LatestWrite(
+                new MariaDbPosition(logged.last(), logged.numbers(), false, logged.unsent(), writer, false, null),
+                server.isReadOnly);
+    }
+
+    private static MariaDbPosition parse(Map<String, Write> lastOfEachDomain, Database server) {
+        StringBuilder text = new StringBuilder();
+        for (Write last : lastOfEachDomain.values()) {
+            text.append(text.isEmpty() ? "" : ",")
+                    .append(last.writer())
+                    .append('-')
+                    .append(last.number());
+        }
+        return MariaDbPosition.of(text + ";" + server.ranges.gtidBinlogState(), false);
     }
 
     @Override

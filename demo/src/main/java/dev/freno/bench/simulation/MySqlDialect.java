@@ -3,13 +3,11 @@ package dev.freno.bench.simulation;
 import dev.freno.core.position.Position;
 import dev.freno.server.stores.mysql.GtidSet;
 
-/** MySQL with GTIDs and auto-position: a source sends whatever is missing. */
+/** MySQL with GTIDs and auto-positioning. */
 final class MySqlDialect implements Dialect {
     @Override
     public String id(Database server) {
-        // With other data, a server gets another number: otherwise it would give those that it has lost to new
-        // transactions.
-        return "uuid-" + server.identity;
+        return "uuid-" + server.uuid;
     }
 
     @Override
@@ -19,13 +17,18 @@ final class MySqlDialect implements Dialect {
 
     /** A source refuses a replica that has more of the source's transactions than the source itself. */
     @Override
-    public boolean canFollow(Database follower, Database source) {
-        return follower.numbers.last(id(source)) <= source.numbers.last(id(source));
+    public boolean canReplicate(Database replica, Database source) {
+        return replica.ranges.last(id(source)) <= source.ranges.last(id(source));
     }
 
     @Override
     public Position position(Database server) {
-        return GtidSet.ofMySql(server.numbers.gtids(), false);
+        Position position = server.cachedPosition;
+        if (position == null) {
+            position = GtidSet.ofMySql(server.ranges.gtidExecuted(), false);
+            server.cachedPosition = position;
+        }
+        return position;
     }
 
     @Override

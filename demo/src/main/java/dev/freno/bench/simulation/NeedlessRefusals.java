@@ -5,36 +5,36 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** For how long a job was refused although all was well, by what had gone wrong before. Confined to one thread. */
+/** How long jobs were refused although all servers were healthy, by the incident before. Not thread-safe. */
 final class NeedlessRefusals {
     private static final double NANOS = 1e9;
 
-    private final Map<String, Spell> spells = new TreeMap<>();
+    private final Map<String, Periods> byIncident = new TreeMap<>();
 
     /**
-     * NeedlessRefusals after one kind of trouble.
+     * The periods of refusal after one kind of incident.
      *
-     * @param count how many times in which no job could write
+     * @param count the number of periods
      */
-    private record Spell(long count, long totalNanos, long longestNanos) {
-        Spell and(Spell other) {
-            return new Spell(
+    private record Periods(long count, long totalNanos, long longestNanos) {
+        Periods plus(Periods other) {
+            return new Periods(
                     count + other.count, totalNanos + other.totalNanos, Math.max(longestNanos, other.longestNanos));
         }
     }
 
-    void add(String trouble, long nanos) {
-        spells.merge(trouble, new Spell(1, nanos, nanos), Spell::and);
+    void add(String incident, long nanos) {
+        byIncident.merge(incident, new Periods(1, nanos, nanos), Periods::plus);
     }
 
     void add(NeedlessRefusals others) {
-        others.spells.forEach((trouble, spell) -> spells.merge(trouble, spell, Spell::and));
+        others.byIncident.forEach((incident, periods) -> byIncident.merge(incident, periods, Periods::plus));
     }
 
-    /** One line for each kind of trouble. */
+    /** One line for each kind of incident. */
     @Override
     public String toString() {
-        return spells.entrySet().stream()
+        return byIncident.entrySet().stream()
                 .map(each -> String.format(
                         Locale.ROOT,
                         "%-28s %,8d times, %6.3f s on average, %6.3f s at most",

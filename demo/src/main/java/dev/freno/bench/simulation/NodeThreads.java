@@ -8,16 +8,16 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A thread of the node, or several, whose tasks are done in simulated time. */
+/** An executor of the node whose tasks run in simulated time. */
 final class NodeThreads extends AbstractExecutorService implements ScheduledExecutorService {
-    private final Scheduler turns;
-    private final boolean mayWait;
+    private final Scheduler scheduler;
+    private final boolean mayBlock;
     private boolean isShutdown;
 
-    /** @param mayWait whether its tasks may wait; there is a thread for each then */
-    NodeThreads(Scheduler turns, boolean mayWait) {
-        this.turns = turns;
-        this.mayWait = mayWait;
+    /** @param mayBlock whether tasks may block; each task then gets a thread of its own */
+    NodeThreads(Scheduler scheduler, boolean mayBlock) {
+        this.scheduler = scheduler;
+        this.mayBlock = mayBlock;
     }
 
     @Override
@@ -26,7 +26,7 @@ final class NodeThreads extends AbstractExecutorService implements ScheduledExec
     }
 
     private ScheduledFuture<?> plan(long nanos, Runnable task) {
-        turns.inNode(nanos, mayWait, () -> {
+        scheduler.afterInNode(nanos, mayBlock, () -> {
             if (!isShutdown) {
                 task.run();
             }
@@ -83,7 +83,7 @@ final class NodeThreads extends AbstractExecutorService implements ScheduledExec
         return true;
     }
 
-    /** Nobody waits for what is scheduled, or takes it back. */
+    /** The node neither awaits nor cancels scheduled tasks, so this future never completes. */
     private static final class Never<V> extends java.util.concurrent.CompletableFuture<V>
             implements ScheduledFuture<V> {
         @Override

@@ -1,101 +1,121 @@
 package dev.freno.bench.simulation;
 
-import dev.freno.core.rules.Expiry;
-import dev.freno.core.rules.RuleCommand;
-import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.store.InstanceKey;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
 
-/** What people and programs do to the node, and to what names its hosts. */
+/** What operators and failures do to the node and to host discovery. */
 final class Operations {
     private final World world;
-    private final FollowUps plans;
-    private final HostDiscovery names;
+    private final FollowUps followUps;
+    private final HostDiscovery discovery;
     private final SimulatedNode node;
-    private final Set<String> skipped = new LinkedHashSet<>();
-    private int addresses;
+    private int renames;
 
-    Operations(World world, FollowUps plans, HostDiscovery names, SimulatedNode node) {
+    Operations(World world, FollowUps followUps, HostDiscovery discovery, SimulatedNode node) {
         this.world = world;
-        this.plans = plans;
-        this.names = names;
+        this.followUps = followUps;
+        this.discovery = discovery;
         this.node = node;
     }
 
     void reload() {
-        double threshold = SimulatedNode.Settings.threshold(world.random);
-        world.tell("a reload with a threshold of " + threshold + " s");
+        double threshold = SimulatedNode.Settings.randomThreshold(world);
+        world.log("a reload with a threshold of " + threshold + " s");
         node.reload(threshold);
     }
 
+    /** The node forgets all that it has seen of the servers. Only the rules, such as skipped hosts, survive. */
+    void restartNode() {
+        if (!world.scheduler.isNodeFrozen() && canNewNodeIdentifyPrimary()) {
+            world.log("freno is restarted");
+            node.restart();
+        }
+    }
+
+    /**
+     * Keeps histories within the situations that the manual supports. If two servers are writable, a new node must get
+     * to see the true primary at work: a writable relay whose primary is down has the same replication status as a
+     * primary whose passive partner is down. And a new primary that still has its channel, beside a writable old
+     * primary, has the same status as a stopped replica with errant transactions.
+     */
+    private boolean canNewNodeIdentifyPrimary() {
+        Database primary = world.primary;
+        boolean hasSecondWritableServer = world.servers.stream()
+                .anyMatch(server -> server != primary && server != world.underMaintenance && !server.isReadOnly);
+        return !hasSecondWritableServer
+                || (primary.isReachable()
+                        && !primary.isReadOnly
+                        && (primary.sourceAddress == null || world.hasPair)
+                        && node.isLeading()
+                        && discovery.answersAtOnce());
+    }
+
+    void freezeNode(int millis) {
+        world.log("the node's machine freezes for " + millis + " ms");
+        world.scheduler.freezeNode(millis * World.MILLI);
+    }
+
     void loseLeadership(int millis) {
-        world.tell("the node does not lead for " + millis + " ms");
-        node.lead(false);
-        plans.later(millis, () -> node.lead(true));
+        world.log("the node is not the leader for " + millis + " ms");
+        node.setLeading(false);
+        followUps.after(millis, () -> node.setLeading(true));
     }
 
     void skip(Database server, int millis) {
-        world.tell("an operator skips " + server + " for " + millis + " ms");
-        String host = server.address.toString();
-        skipped.add(host);
-        node.apply(new RuleCommand.SkipHost(host, Expiry.NEVER, now()));
-        plans.later(millis, () -> recover(host));
+        world.log("an operator skips " + server + " for " + millis + " ms");
+        InstanceKey address = server.address;
+        node.skipHost(address);
+        followUps.after(millis, () -> node.recoverHost(address));
     }
 
-    private void recover(String host) {
-        skipped.remove(host);
-        node.apply(new RuleCommand.RecoverHost(host, now()));
+    void disturbDiscovery(int millis) {
+        boolean isLate = world.chance(2) == 0;
+        world.log("the proxy answers " + (isLate ? "late" : "with an error") + " for " + millis + " ms");
+        discovery.setAnswering(isLate, isLate ? world.chance(4_000) * World.MILLI : 0);
+        followUps.after(millis, () -> discovery.setAnswering(true, 0));
     }
 
-    private RuleOrigin now() {
-        return RuleOrigin.at(world.turns.nowNanos() / World.MILLI);
+    void unlist(Database server, int millis) {
+        boolean onPurpose = world.chance(3) == 0;
+        world.log("the proxy " + (onPurpose ? "takes out " : "does not list ") + server + " for " + millis + " ms");
+        discovery.unlist(server, onPurpose);
+        followUps.after(millis, () -> discovery.list(server));
     }
 
-    void silenceSource(int millis) {
-        boolean isLate = plans.chance(2) == 0;
-        world.tell("the proxy answers " + (isLate ? "late" : "with an error") + " for " + millis + " ms");
-        names.answer(isLate, isLate ? plans.chance(4_000) * World.MILLI : 0);
-        plans.later(millis, () -> names.answer(true, 0));
-    }
-
-    void leaveOut(Database server, int millis) {
-        boolean onPurpose = plans.chance(3) == 0;
-        world.tell("the proxy " + (onPurpose ? "takes out " : "does not name ") + server + " for " + millis + " ms");
-        names.leaveOut(server, onPurpose);
-        plans.later(millis, () -> names.name(server));
-    }
-
-    /** The server has another address from now on, and its replicas are pointed to it. */
-    void move(Database server) {
+    /** Restarts a server at another address, and points its replicas to that address. */
+    void rename(Database server) {
         InstanceKey former = server.address;
-        addresses++;
-        server.move(server.name + "-" + addresses, 100 + addresses);
+        renames++;
+        server.move(server.name + "-" + renames, 100 + renames);
         server.starts++;
-        world.tell(server + " is at " + server.address + " from now on");
+        world.log(server + " is at " + server.address + " from now on");
         world.addresses.remove(former);
-        names.forget(former);
+        discovery.retireAddress(former);
         world.addresses.put(server.address, server);
         for (Database other : world.servers) {
-            if (former.equals(other.follows)) {
+            if (former.equals(other.sourceAddress)) {
                 other.disconnect();
-                other.follows = server.address;
+                other.sourceAddress = server.address;
             }
         }
     }
 
-    void askNothing(int millis) {
-        world.tell("no job asks for " + millis + " ms");
-        node.isAsked = false;
-        plans.later(millis, () -> node.isAsked = true);
+    void pauseChecks(int millis) {
+        world.log("no job sends checks for " + millis + " ms");
+        node.receivesChecks = false;
+        followUps.after(millis, () -> node.receivesChecks = true);
     }
 
-    void end() {
-        List.copyOf(skipped).forEach(this::recover);
-        world.servers.forEach(names::name);
-        names.answer(true, 0);
-        node.isAsked = true;
-        node.lead(true);
+    /** Undoes all of the above. The server under maintenance, if there is one, is the only skipped host afterwards. */
+    void repair() {
+        world.scheduler.freezeNode(0);
+        node.recoverAllHosts();
+        Database underMaintenance = world.underMaintenance;
+        if (underMaintenance != null) {
+            node.skipHost(underMaintenance.address);
+        }
+        world.servers.forEach(discovery::list);
+        discovery.setAnswering(true, 0);
+        node.receivesChecks = true;
+        node.setLeading(true);
     }
 }

@@ -5,197 +5,229 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the answers of the node with the truth. A job may write only while no replica that counts has lacked
- * something for longer than the threshold, and it may write within {@link #HEALED_NANOS} once all is well.
+ * Compares the node's answers with the true lag, before each step of the simulation.
+ *
+ * <ul>
+ *   <li>A 200 is wrong if a server that counts has lacked a transaction of the primary for longer than the threshold.
+ *       The exceptions are for what the node cannot know yet: {@link #updateKnowledgeOfPrimary},
+ *       {@link #mayPassForPrimary} and {@link #hasOperatorChosenAnotherPrimary}.
+ *   <li>A refusal is wrong if everything was repaired at least {@link #RECOVERY_NANOS} ago.
+ * </ul>
  */
 final class Oracle {
-    static final long HEALED_NANOS = 5_000_000_000L;
+    static final long RECOVERY_NANOS = 5_000_000_000L;
+
     private static final double NANOS = 1e9;
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** Less than the smallest threshold by far. */
-    private static final long SMALL_NANOS = 50_000_000;
+    /** A lag that is far below the smallest threshold. */
+    private static final long NEGLIGIBLE_LAG_NANOS = 50_000_000;
 
-    /** Between a source's answer and the store. */
-    private static final long NEWS_NANOS = 300_000_000;
+    /** How long a list of hosts may take from host discovery to the store. */
+    private static final long DISCOVERY_NANOS = 300_000_000;
 
-    /** Within this time a server that is back has been asked whom it follows. */
-    private static final long LOOK_NANOS = 2_000_000_000;
+    /** How long the node may take to read the replication status of a reachable server again. */
+    private static final long STATUS_PROBE_NANOS = 2_000_000_000;
 
     private final World world;
-    private final HostDiscovery names;
+    private final HostDiscovery discovery;
     private final SimulatedNode node;
     private final double strictness;
-    /** Whether all has been well for long enough. */
-    private boolean isWell;
+    private final NeedlessRefusals needless = new NeedlessRefusals();
 
+    private boolean demandsPermission;
+    /** How many checks were allowed since {@link #startDemandingPermission}. */
     private int permissions;
 
     private @Nullable String wrong;
-    /** How often a job was refused because a replica was behind, and really was. */
     private int refusals;
 
-    private final NeedlessRefusals needless = new NeedlessRefusals();
-    /** Since when jobs are refused although all is well; {@link #NEVER} if they are not. */
-    private long needlessNanos = NEVER;
+    /** Since when checks have been refused although all servers are healthy; {@link #NEVER} if they are not. */
+    private long needlessSinceNanos = NEVER;
 
-    /** When the last primary took over of which the node could learn. */
-    private long heardNanos;
+    /** The instant of the latest promotion that the node has had time to notice. */
+    private long noticedPromotionNanos;
 
-    /** When nobody could tell it of the present one at last. */
-    private long unheardNanos;
+    /** When the node could last probe neither the primary nor any of its direct replicas. */
+    private long primaryHiddenNanos;
 
-    /** @param strictness the share of the threshold that is demanded */
-    Oracle(World world, HostDiscovery names, SimulatedNode node, double strictness) {
-        this.strictness = strictness;
+    /** @param strictness the share of the threshold that is allowed */
+    Oracle(World world, HostDiscovery discovery, SimulatedNode node, double strictness) {
         this.world = world;
-        this.names = names;
+        this.discovery = discovery;
         this.node = node;
+        this.strictness = strictness;
     }
 
-    /** What was answered wrongly; null for nothing. */
+    /** A description of the first wrong answer; null if there was none. */
     @Nullable String wrong() {
         return wrong;
     }
 
+    /** How often a check had to be refused because of lag, and was. */
     int refusals() {
         return refusals;
     }
 
-    /** For how long jobs were refused although all was well. */
     NeedlessRefusals needless() {
         return needless;
     }
 
-    /** A job asks, as they do all the time. */
-    void ask() {
-        Verdict verdict = node.isAsked && !world.turns.isNodeFrozen() ? node.check() : null;
+    /** Sends the check of an ordinary job, which keeps the store awake, and measures needless refusals. */
+    void sendCheck() {
+        Verdict verdict = node.receivesChecks && !world.scheduler.isNodeFrozen() ? node.check() : null;
         boolean isNeedless = verdict != null && !verdict.allows() && isHealthy();
-        long now = world.turns.nowNanos();
+        long now = world.scheduler.nowNanos();
         if (isNeedless) {
-            needlessNanos = Math.min(needlessNanos, now);
-        } else if (needlessNanos != NEVER) {
-            needless.add(world.trouble, now - needlessNanos);
-            needlessNanos = NEVER;
+            needlessSinceNanos = Math.min(needlessSinceNanos, now);
+        } else if (needlessSinceNanos != NEVER) {
+            needless.add(world.lastIncident, now - needlessSinceNanos);
+            needlessSinceNanos = NEVER;
         }
     }
 
-    /** Whether each server can be asked, and replicates from the primary with hardly any lag. */
+    /** Whether each server is reachable, and each replica is connected and has hardly any lag. */
     private boolean isHealthy() {
         return !world.primary.isReadOnly
                 && world.servers.stream()
+                        .filter(server -> server != world.underMaintenance)
                         .allMatch(server -> server.isReachable()
                                 && (server == world.primary || server.source != null)
-                                && world.lagNanos(server) < SMALL_NANOS);
+                                && world.lagNanos(server) < NEGLIGIBLE_LAG_NANOS);
     }
 
-    /** All has been well for long enough: from now on jobs may write at each moment. */
-    void expectPermission() {
-        isWell = true;
+    void startDemandingPermission() {
+        demandsPermission = true;
         permissions = 0;
     }
 
-    /** All is no longer well. */
-    void expectTrouble() {
-        isWell = false;
+    void stopDemandingPermission() {
+        demandsPermission = false;
         if (permissions == 0) {
             fail("a job has waited for a second, although all is well");
         }
     }
 
-    /** Asks whether a job may write if it may not. */
-    void look() {
-        boolean mayKnow = mayKnowPrimary();
-        if (wrong != null || !node.isAsked || world.turns.isNodeFrozen()) {
+    /** Sends a check if only one answer is right at this instant, and ends the history if the node gives the other. */
+    void verify() {
+        boolean mayKnowPrimary = updateKnowledgeOfPrimary();
+        if (wrong != null || !node.receivesChecks || world.scheduler.isNodeFrozen()) {
             return;
         }
-        if (isWell) {
+        if (demandsPermission) {
             demandPermission();
         }
-        world.servers.stream()
-                .filter(server -> !counts(server))
-                .forEach(server -> server.leftOutNanos = world.turns.nowNanos());
-        double threshold = strictness * node.threshold();
-        Database worst = null;
-        double lag = threshold;
         for (Database server : world.servers) {
-            double its = world.lagNanos(server) / NANOS;
-            if (its > lag && counts(server) && !mayStillLead(server)) {
-                worst = server;
-                lag = its;
+            if (!counts(server)) {
+                server.leftOutNanos = world.scheduler.nowNanos();
             }
         }
-        if (worst == null || !mayKnow || isOldPrimaryChosen()) {
+        Database worst = null;
+        double worstLag = strictness * SimulatedNode.Settings.SMALLEST_THRESHOLD;
+        for (Database server : world.servers) {
+            double lag = world.lagNanos(server) / NANOS;
+            if (lag > worstLag && counts(server) && !mayPassForPrimary(server)) {
+                worst = server;
+                worstLag = lag;
+            }
+        }
+        if (worst != null && mayKnowPrimary) {
+            demandRefusalAboveThreshold(worst, worstLag);
+        }
+    }
+
+    private void demandRefusalAboveThreshold(Database server, double lag) {
+        double threshold = strictness * node.threshold();
+        if (lag <= threshold || hasOperatorChosenAnotherPrimary()) {
             return;
         }
-        Verdict verdict = node.checkAgain();
-        refusals += verdict == null || verdict.allows() ? 0 : 1;
-        // What a replica says of its own lag is no age: it counts for as long as a reading is fresh.
-        double proven = node.believesReplicas() ? threshold + node.joinNanos() / NANOS : threshold;
-        if (verdict != null && verdict.allows() && lag > proven) {
+        Verdict verdict = node.checkUnlessStillRefused();
+        if (verdict == null) {
+            return;
+        }
+        if (!verdict.allows()) {
+            refusals++;
+            return;
+        }
+        // The node cannot extrapolate Seconds_Behind_Source, so it uses such a reading until the reading expires.
+        if (lag > threshold + node.freshnessNanos() / NANOS || !node.usesLagReportedByReplicas()) {
             fail(String.format(
                     Locale.ROOT,
                     "a job may write, although %s has lacked a write for %.3f s, and the threshold is %.3f s",
-                    worst,
+                    server,
                     lag,
                     threshold));
         }
     }
 
     /**
-     * Whether anybody has told the node of the primary: itself, or one that follows it, which is asked whom it follows now
-     * and then. A server can take over and fail before that.
+     * Returns whether the node can know the primary: it probes the primary itself, or has had time to read the
+     * replication status of one of the primary's replicas. A server can be promoted and fail before that.
      */
-    private boolean mayKnowPrimary() {
-        long now = world.turns.nowNanos();
-        boolean tellsItself = isAsked(world.primary);
-        boolean isHeard = tellsItself
-                || world.servers.stream().anyMatch(server -> server.source == world.primary && isAsked(server));
-        unheardNanos = isHeard ? unheardNanos : now;
-        if (now - Math.max(unheardNanos, world.promotedNanos) > LOOK_NANOS) {
-            heardNanos = world.promotedNanos;
+    private boolean updateKnowledgeOfPrimary() {
+        long now = world.scheduler.nowNanos();
+        if (noticedPromotionNanos == world.promotedNanos) {
+            return true;
         }
-        return tellsItself || heardNanos == world.promotedNanos;
+        boolean isPrimaryProbed = isProbed(world.primary);
+        if (!isPrimaryProbed && !isReplicaOfPrimaryProbed()) {
+            primaryHiddenNanos = now;
+        }
+        if (now - Math.max(primaryHiddenNanos, world.promotedNanos) > STATUS_PROBE_NANOS) {
+            noticedPromotionNanos = world.promotedNanos;
+        }
+        return isPrimaryProbed || noticedPromotionNanos == world.promotedNanos;
     }
 
-    private boolean isAsked(Database server) {
-        Long known = names.knownSinceNanos(server);
-        return !world.turns.isNodeFrozen()
-                && server.isReachable()
-                && known != null
-                && world.turns.nowNanos() - known > NEWS_NANOS
-                && !node.isSkipped(names.address(server));
+    private boolean isReplicaOfPrimaryProbed() {
+        for (Database server : world.servers) {
+            if (server.source == world.primary && isProbed(server)) {
+                return true;
+            }
+        }
+        return false;
     }
 
+    private boolean isProbed(Database server) {
+        return !world.scheduler.isNodeFrozen() && server.isReachable() && isInStoreFor(server, DISCOVERY_NANOS);
+    }
+
+    /** A host that has just joined the store does not count until the node has had time for a first reading. */
     private boolean counts(Database server) {
-        Long known = names.knownSinceNanos(server);
-        return known != null
-                && world.turns.nowNanos() - known > node.joinNanos() + NEWS_NANOS
-                && !node.isSkipped(names.address(server));
+        return isInStoreFor(server, node.freshnessNanos() + DISCOVERY_NANOS);
+    }
+
+    private boolean isInStoreFor(Database server, long nanos) {
+        return world.scheduler.nowNanos() - discovery.knownSinceNanos(server) > nanos && !isSkipped(server);
+    }
+
+    private boolean isSkipped(Database server) {
+        return node.hasSkippedHosts() && node.isSkipped(discovery.knownAddress(server));
     }
 
     /**
-     * Nobody can know that a server leads no more which has been silent since, before the new primary is asked, or while
-     * one followed it at last that did not count or is the new primary: a store can have several primaries.
+     * Whether the node may still treat a server as a primary, of which a store can have several. That is so for two
+     * seconds after a promotion. It is also so for a server that has been reachable for less than two seconds since the
+     * promotion, if the node may last have seen a replica of it: the new primary, or a host that did not count.
      */
-    private boolean mayStillLead(Database server) {
-        long lookedNanos = world.turns.nowNanos() - LOOK_NANOS;
-        return server.reachedNanos > lookedNanos
-                && (world.promotedNanos > lookedNanos
-                        || world.isAmbiguous // the new primary may have named it until a moment ago
-                        || world.primary.follows != null
-                        || world.servers.stream().anyMatch(other -> other.leftOutNanos > lookedNanos));
+    private boolean mayPassForPrimary(Database server) {
+        long lastProbedNanos = world.scheduler.nowNanos() - STATUS_PROBE_NANOS;
+        return server.reachedNanos > lastProbedNanos
+                && (world.promotedNanos > lastProbedNanos
+                        || world.hasDisguises // the new primary may have kept its channel until a moment ago
+                        || world.primary.sourceAddress != null
+                        || world.servers.stream().anyMatch(other -> other.leftOutNanos > lastProbedNanos));
     }
 
-    /** Whether an operator has the node leave out the primary, so that another one which may lead takes its place. */
-    private boolean isOldPrimaryChosen() {
-        return node.isSkipped(names.address(world.primary))
+    /** Whether an operator skips the primary while another server looks like one, which the node then uses. */
+    private boolean hasOperatorChosenAnotherPrimary() {
+        return isSkipped(world.primary)
                 && world.servers.stream()
                         .anyMatch(server -> server != world.primary
-                                && (server.follows == null
+                                && (server.sourceAddress == null
                                         || !server.isReadOnly
-                                        || server.ledNanos > world.turns.nowNanos() - LOOK_NANOS
-                                        || mayStillLead(server)));
+                                        || server.demotedNanos > world.scheduler.nowNanos() - STATUS_PROBE_NANOS
+                                        || mayPassForPrimary(server)));
     }
 
     private void demandPermission() {
@@ -209,12 +241,13 @@ final class Oracle {
 
     private void fail(String what) {
         wrong = what;
-        world.tell("WRONG: " + what);
-        node.knowledge().forEach(world::tell);
+        world.log("WRONG: " + what);
+        node.describeHosts().forEach(world::log);
         for (Database server : world.servers) {
-            world.tell(server + " is " + server.health + ", follows " + server.follows + ", connected to "
-                    + server.source + ", has " + server.numbers.gtids());
+            world.log(server + " is " + server.health + (server.isReadOnly ? ", read-only" : ", writable")
+                    + ", has the source " + server.sourceAddress + ", is connected to " + server.source
+                    + ", and has executed " + server.ranges.gtidBinlogState());
         }
-        world.turns.end();
+        world.scheduler.end();
     }
 }

@@ -9,9 +9,9 @@ import dev.freno.server.stores.topology.ServerState.Source;
 import dev.freno.server.stores.topology.ServerState.Term;
 import java.util.List;
 
-/** PostgreSQL with streaming replication: all write one log, and each new primary begins a timeline. */
+/** PostgreSQL with streaming replication: all servers share one WAL, and each promotion starts a timeline. */
 final class PostgresDialect implements Dialect {
-    /** How long the log of a transaction is. */
+    /** The size of a transaction in the WAL. */
     private static final int BYTES = 200;
 
     @Override
@@ -20,8 +20,13 @@ final class PostgresDialect implements Dialect {
     }
 
     @Override
+    public boolean allowsWritesOnReplicas() {
+        return false;
+    }
+
+    @Override
     public String id(Database server) {
-        return server.cluster + " since " + server.name + " " + server.starts;
+        return server.systemIdentifier + " since " + server.name + " " + server.starts;
     }
 
     @Override
@@ -29,29 +34,30 @@ final class PostgresDialect implements Dialect {
         return "";
     }
 
-    /** What the follower has must be the beginning of what the source has. */
+    /** The standby's WAL must be a prefix of the source's WAL. */
     @Override
-    public boolean canFollow(Database follower, Database source) {
-        int size = follower.log.size();
-        return follower.timeline <= source.timeline
+    public boolean canReplicate(Database standby, Database source) {
+        int size = standby.log.size();
+        return standby.timeline <= source.timeline
                 && size <= source.log.size()
                 && (size == 0
-                        || follower.log.getLast().place()
-                                == source.log.get(size - 1).place());
+                        || standby.log.getLast().index()
+                                == source.log.get(size - 1).index());
     }
 
     @Override
     public Position position(Database server) {
-        return new WalPosition(server.cluster, server.timeline, BYTES * server.numbers.last(""));
+        return new WalPosition(server.systemIdentifier, server.timeline, BYTES * server.ranges.last(""));
     }
 
     @Override
     public ServerState state(Database server) {
         Position position = position(server);
-        InstanceKey follows = server.follows;
-        boolean leads = follows == null;
-        List<Source> sources =
-                follows == null || server.source == null ? List.of() : List.of(new Source(follows, "", true));
+        InstanceKey sourceAddress = server.sourceAddress;
+        boolean isPrimary = sourceAddress == null;
+        List<Source> sources = sourceAddress == null || server.source == null
+                ? List.of()
+                : List.of(new Source(sourceAddress, "", true));
         return new ServerState(
                 id(server),
                 sources,
@@ -59,14 +65,14 @@ final class PostgresDialect implements Dialect {
                 false,
                 null,
                 null,
-                new Term(leads, server.timeline, server.cluster),
-                leads ? written(server) : null,
+                new Term(isPrimary, server.timeline, server.systemIdentifier),
+                isPrimary ? written(server) : null,
                 null);
     }
 
     @Override
     public LatestWrite written(Database server) {
-        return server.follows == null ? Dialect.super.written(server) : new LatestWrite(null, true);
+        return server.sourceAddress == null ? Dialect.super.written(server) : new LatestWrite(null, true);
     }
 
     @Override

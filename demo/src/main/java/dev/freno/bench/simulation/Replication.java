@@ -3,7 +3,7 @@ package dev.freno.bench.simulation;
 import dev.freno.bench.simulation.Database.Health;
 import org.jspecify.annotations.Nullable;
 
-/** How a server gets what another one has written. */
+/** Copies transactions along the replication channels. There are no relay logs: a replica reads its source's log. */
 final class Replication {
     private final World world;
 
@@ -11,43 +11,56 @@ final class Replication {
         this.world = world;
     }
 
-    /** Applies some of what has arrived since the last step. */
-    void step(Database server) {
-        if (server.follows == null || server.isDetached || !server.isRunning()) {
+    /** Lets a replica connect to its source if necessary, and apply some transactions. */
+    void step(Database replica) {
+        if (replica.sourceAddress == null || replica.isReplicationStopped || !replica.isRunning()) {
             return;
         }
-        Database source = server.source;
-        if (source != null && (source.health == Health.STOPPED || source.starts != server.startsOfSource)) {
-            server.disconnect();
+        Database source = replica.source;
+        if (source != null && (source.health == Health.STOPPED || source.starts != replica.sourceStarts)) {
+            replica.disconnect();
             source = null;
         }
         if (source == null) {
-            source = connect(server);
+            source = connect(replica);
         }
-        // A source that is frozen or gone looks idle for a minute.
-        if (source == null || !source.isRunning()) {
+        // A frozen or dead source looks idle: the connection lasts until replica_net_timeout, which is a minute.
+        if (source == null || !(source.isRunning() || source.health == Health.SHUTTING_DOWN)) {
             return;
         }
-        server.timeline = Math.max(server.timeline, source.timeline);
-        int steps = world.turns.nowNanos() < server.stalledUntilNanos ? 0 : server.speed;
-        for (int i = 0; i < steps && server.read < source.log.size(); i++) {
-            Write write = source.log.get(server.read++);
-            if (server == world.primary && !server.has.get(write.place())) {
-                world.publish(write);
-            }
-            server.add(write);
+        replica.timeline = Math.max(replica.timeline, source.timeline);
+        int limit = world.scheduler.nowNanos() < replica.stalledUntilNanos ? 0 : replica.speed;
+        for (int i = 0; i < limit && replica.nextInSourceLog < source.log.size(); i++) {
+            receive(replica, source.log.get(replica.nextInSourceLog++));
         }
     }
 
-    private @Nullable Database connect(Database server) {
-        Database source = world.random.nextInt(10) == 0 ? world.addresses.get(server.follows) : null;
-        if (source == null || source == server || !source.isRunning() || !world.dialect.canFollow(server, source)) {
+    private void receive(Database replica, Write write) {
+        boolean isBeforeStartPosition = replica.resumeAfter.containsKey(write.domain());
+        replica.resumeAfter.remove(write.domain(), write);
+        if (replica.hasExecuted(write) || (isBeforeStartPosition && !world.isOwed(write))) {
+            return;
+        }
+        if (replica == world.primary) {
+            world.recordArrivalOnPrimary(write);
+        }
+        replica.apply(write);
+    }
+
+    private @Nullable Database connect(Database replica) {
+        Database source = world.chance(10) == 0 ? world.addresses.get(replica.sourceAddress) : null;
+        if (source == null
+                || source == replica
+                || !source.isRunning()
+                || !world.dialect.canReplicate(replica, source)) {
             return null;
         }
-        server.source = source;
-        server.lastSource = source;
-        server.startsOfSource = source.starts;
-        server.read = 0;
+        replica.source = source;
+        replica.lastSource = source;
+        replica.sourceStarts = source.starts;
+        replica.nextInSourceLog = 0;
+        replica.resumeAfter.clear();
+        replica.resumeAfter.putAll(replica.lastApplied);
         return source;
     }
 }

@@ -2,7 +2,6 @@ package dev.freno.bench.simulation;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -10,50 +9,50 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulated time, and the threads that live in it. Exactly one of them runs at any instant, so that the order of everything depends on the seed alone.
- * A thread that waits lets the others go on, and time passes only while all of them wait.
+ * The simulated clock, and the tasks and threads that run by it. Exactly one thread runs at any instant, so that the
+ * order of events depends on the seed alone. Time advances only while all threads are blocked.
  *
- * <p>Whichever thread has to wait runs what is due next itself, as far as that cannot wait in turn. So most steps need no other thread.
+ * <p>A thread that blocks runs the next due tasks itself, unless such a task may block, too. Most steps therefore need
+ * no switch between threads.
  */
 final class Scheduler {
-    /** So many steps at one instant are a loop that spins. */
-    private static final int MANY_STEPS = 10_000;
+    /** More steps than this at one instant mean that a loop of the node spins. */
+    private static final int MAX_STEPS_AT_ONE_INSTANT = 10_000;
 
-    private final PriorityQueue<Planned> plans = new PriorityQueue<>(
-            Comparator.<Planned>comparingLong(plan -> plan.atNanos).thenComparingLong(plan -> plan.order));
-    /** What is due while the node stands still. */
+    private final PriorityQueue<Planned> plans = new PriorityQueue<>(Scheduler::compare);
+    /** The node's tasks that became due while its machine was frozen. */
     private final List<Planned> frozen = new ArrayList<>();
 
     private final List<Loop> loops = new ArrayList<>();
-    private final Deque<Place> idle = new ArrayDeque<>();
-    private final Place first = new Place();
+    private final Deque<SimulatedThread> idle = new ArrayDeque<>();
+    private final SimulatedThread first = new SimulatedThread();
     private Runnable beforeEach = () -> {};
-    private Place present = first;
+    private SimulatedThread current = first;
     private long nowNanos = 1_000_000_000;
     private long frozenUntilNanos;
     private long planned;
-    private int waiting;
+    private int blockedThreads;
     private int stepsNow;
     private boolean isOver;
     private @Nullable RuntimeException failure;
 
-    /** What a node does again and again, on a thread of its own. */
+    /** A probe loop, which has a thread of its own in a real node. */
     interface Loop {
-        /** When the next step is due; what others do may change that. */
+        /** When the next step is due. Other tasks can change this instant. */
         long dueNanos();
 
-        /** Does it, and may wait; returns whether there will be another one. */
+        /** Runs one step, which may block. Returns false if the loop has ended. */
         boolean step();
     }
 
-    /** Something that is to be done, or a thread that is to go on. */
+    /** A scheduled task, or the wake-up of a blocked thread. */
     static final class Planned {
         private final long order;
         private final boolean isOfNode;
-        private final boolean mayWait;
+        private final boolean mayBlock;
         private final @Nullable Runnable task;
-        /** Whose thread waits for this. */
-        private final @Nullable Place waits;
+        /** The thread to wake; null for a task. */
+        private final @Nullable SimulatedThread blockedThread;
 
         private long atNanos;
 
@@ -61,39 +60,39 @@ final class Scheduler {
                 long atNanos,
                 long order,
                 boolean isOfNode,
-                boolean mayWait,
+                boolean mayBlock,
                 @Nullable Runnable task,
-                @Nullable Place waits) {
+                @Nullable SimulatedThread blockedThread) {
             this.atNanos = atNanos;
             this.order = order;
             this.isOfNode = isOfNode;
-            this.mayWait = mayWait;
+            this.mayBlock = mayBlock;
             this.task = task;
-            this.waits = waits;
+            this.blockedThread = blockedThread;
         }
     }
 
     /** A thread, which runs only while it has its turn. */
-    private static final class Place {
+    private static final class SimulatedThread {
         private final Thread thread;
         private volatile boolean hasTurn;
         private volatile boolean isOver;
         private @Nullable Runnable task;
 
-        Place() {
+        SimulatedThread() {
             thread = Thread.currentThread();
         }
 
-        Place(Scheduler turns) {
+        SimulatedThread(Scheduler scheduler) {
             thread = Thread.ofVirtual().unstarted(() -> {
                 if (awaitTurn()) {
-                    turns.goOn(this, null);
+                    scheduler.dispatch(this, null);
                 }
             });
             thread.start();
         }
 
-        void give() {
+        void giveTurn() {
             hasTurn = true;
             LockSupport.unpark(thread);
         }
@@ -103,7 +102,7 @@ final class Scheduler {
             LockSupport.unpark(thread);
         }
 
-        /** Returns whether there is one. */
+        /** Blocks until this thread may run. Returns false if the history has ended instead. */
         boolean awaitTurn() {
             while (!hasTurn && !isOver) {
                 LockSupport.park(this);
@@ -113,7 +112,13 @@ final class Scheduler {
         }
     }
 
-    /** Has this done before anything happens, at the last instant at which all is as it was. */
+    private static int compare(Planned one, Planned other) {
+        return one.atNanos == other.atNanos
+                ? Long.compare(one.order, other.order)
+                : Long.compare(one.atNanos, other.atNanos);
+    }
+
+    /** Sets a task that runs before each step, when the clock has advanced but nothing else has changed yet. */
     void beforeEach(Runnable task) {
         beforeEach = task;
     }
@@ -122,17 +127,16 @@ final class Scheduler {
         return nowNanos;
     }
 
-    /** Has this done after a while. It must not wait. */
-    void in(long nanos, Runnable task) {
+    /** Schedules a task of the world. The task must not block. */
+    void after(long nanos, Runnable task) {
         plan(new Planned(nowNanos + nanos, planned++, false, false, task, null));
     }
 
-    /** Has the node do this after a while, which then may have to wait until its machine goes on. */
-    void inNode(long nanos, boolean mayWait, Runnable task) {
-        plan(new Planned(nowNanos + nanos, planned++, true, mayWait, task, null));
+    /** Schedules a task of the node. The task is postponed while the node's machine is frozen. */
+    void afterInNode(long nanos, boolean mayBlock, Runnable task) {
+        plan(new Planned(nowNanos + nanos, planned++, true, mayBlock, task, null));
     }
 
-    /** Has the node do this again and again. */
     void repeat(Loop loop) {
         loops.add(loop);
     }
@@ -142,10 +146,10 @@ final class Scheduler {
         return plan;
     }
 
-    /** The machine of the node stands still from now on, and everything that it has to do waits. */
+    /** Freezes the node's machine for this long, and so postpones all of the node's tasks. */
     void freezeNode(long nanos) {
         frozenUntilNanos = nowNanos + nanos;
-        in(nanos, this::unfreeze);
+        after(nanos, this::unfreeze);
     }
 
     private void unfreeze() {
@@ -159,20 +163,20 @@ final class Scheduler {
         return nowNanos < frozenUntilNanos;
     }
 
-    /** What the present thread can {@link #await} for this long at most. */
+    /** Creates a timeout that the current thread can {@link #await}. */
     Planned timeout(long nanos) {
-        return new Planned(nowNanos + nanos, planned++, true, false, null, present);
+        return new Planned(nowNanos + nanos, planned++, true, false, null, current);
     }
 
-    /** Lets the others go on until this time is over. */
+    /** Blocks the current thread until the timeout expires, while other tasks run. */
     void await(Planned timeout) {
         plans.add(timeout);
-        waiting++;
-        goOn(present, timeout);
-        waiting--;
+        blockedThreads++;
+        dispatch(current, timeout);
+        blockedThreads--;
     }
 
-    /** Lets a thread go on after a while, if it would wait for longer. */
+    /** Shortens a timeout, so that its thread wakes after this time at the latest. */
     void wake(Planned timeout, long nanos) {
         if (plans.remove(timeout)) {
             timeout.atNanos = Math.min(timeout.atNanos, nowNanos + nanos);
@@ -180,28 +184,28 @@ final class Scheduler {
         }
     }
 
-    /** Nothing new begins from now on. */
+    /** Ends the history: blocked threads are woken, and no further task starts. */
     void end() {
         isOver = true;
     }
 
-    /** Lets all have their turns until the {@link #end}. */
+    /** Runs all tasks until {@link #end} is called. */
     void run() {
-        goOn(first, null);
+        dispatch(first, null);
         isOver = true;
-        idle.forEach(Place::end);
+        idle.forEach(SimulatedThread::end);
         if (failure != null) {
             throw failure;
         }
     }
 
     /**
-     * Does one thing after another on this thread.
+     * Runs due tasks on this thread, or hands over to the thread that is due.
      *
-     * @param own returns when its time has come; null for a thread that waits for nothing
+     * @param own the timeout at which this method returns; null if the thread is not blocked
      */
-    private void goOn(Place self, @Nullable Planned own) {
-        present = self;
+    private void dispatch(SimulatedThread self, @Nullable Planned own) {
+        current = self;
         if (own == null) {
             runGiven(self);
         }
@@ -211,29 +215,29 @@ final class Scheduler {
                 return;
             }
             if (next == null) {
-                // The history has ended, and no thread waits.
+                // The history has ended, and no thread is blocked.
                 if (self != first) {
-                    first.give();
+                    first.giveTurn();
                 }
                 return;
             }
-            Place other = next.waits;
-            if (other == null && (own == null || !next.mayWait)) {
+            SimulatedThread other = next.blockedThread;
+            if (other == null && (own == null || !next.mayBlock)) {
                 run(next.task);
                 continue;
             }
             if (other == null) {
-                other = idle.isEmpty() ? new Place(this) : idle.pop();
+                other = idle.isEmpty() ? new SimulatedThread(this) : idle.pop();
                 other.task = next.task;
             }
             if (own == null) {
                 idle.push(self);
             }
-            other.give();
+            other.giveTurn();
             if (!self.awaitTurn()) {
                 return;
             }
-            present = self;
+            current = self;
             if (own != null) {
                 return;
             }
@@ -241,7 +245,7 @@ final class Scheduler {
         }
     }
 
-    private void runGiven(Place self) {
+    private void runGiven(SimulatedThread self) {
         Runnable given = self.task;
         self.task = null;
         run(given);
@@ -254,6 +258,9 @@ final class Scheduler {
             }
         } catch (RuntimeException bug) {
             fail(bug);
+        } catch (Error bug) {
+            // Otherwise this thread would end with its turn, and all other threads would wait forever.
+            fail(new IllegalStateException(bug));
         }
     }
 
@@ -267,10 +274,10 @@ final class Scheduler {
             if (isOver) {
                 frozenUntilNanos = 0;
                 unfreeze();
-                plans.removeIf(plan -> plan.waits == null);
+                plans.removeIf(plan -> plan.blockedThread == null);
                 loops.clear();
             }
-            if (isOver && waiting == 0) {
+            if (isOver && blockedThreads == 0) {
                 return null;
             }
             Planned next = plans.peek();
@@ -284,7 +291,7 @@ final class Scheduler {
                 }
             }
             if (loop != null) {
-                pass(atNanos);
+                advanceTo(atNanos);
                 return step(loop);
             }
             if (next == null) {
@@ -296,14 +303,14 @@ final class Scheduler {
                 frozen.add(next);
                 continue;
             }
-            pass(atNanos);
+            advanceTo(atNanos);
             return next;
         }
     }
 
-    private void pass(long untilNanos) {
+    private void advanceTo(long untilNanos) {
         stepsNow = untilNanos > nowNanos ? 0 : stepsNow + 1;
-        if (stepsNow > MANY_STEPS) {
+        if (stepsNow > MAX_STEPS_AT_ONE_INSTANT) {
             fail(new IllegalStateException("a loop spins"));
         }
         nowNanos = Math.max(nowNanos, untilNanos);

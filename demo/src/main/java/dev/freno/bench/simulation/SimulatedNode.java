@@ -4,7 +4,9 @@ import dev.freno.core.check.CheckRequest;
 import dev.freno.core.check.StoreState;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.reading.Reading;
+import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.RuleCommand;
+import dev.freno.core.rules.RuleOrigin;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.InstanceKey;
@@ -41,6 +43,7 @@ import dev.freno.server.stores.report.StoreListener;
 import dev.freno.server.stores.report.StoreReport;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,43 +51,39 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A node of freno with one store: the real one, but for its threads, its clock and its network. */
+/** A node of freno with one store. It is the real code, except for its threads, its clock and its network. */
 final class SimulatedNode implements AutoCloseable {
     private static final String NAME = "main";
-    private static final long MILLIS = 1_000_000;
 
     private final World world;
+    private final HostDiscovery discovery;
     private final Settings settings;
+    private final RandomGenerator random;
+    private final HttpFetcher fetcher;
+    private final Moments moments;
     private final StoreKey key;
-    private final Stores stores;
-    private final GroupToStores group;
-    private final Checker checker;
-    private final RunningStores running;
-    private final Inventory inventory;
     private final CheckRequest request;
-    private double threshold;
+    private final long freshnessNanos;
+    private final Set<InstanceKey> skipped = new LinkedHashSet<>();
+    private double configuredThreshold;
     private boolean isLeading = true;
     private Rules rules = Rules.NONE;
-    /** For what the last check waits; null for nothing. */
-    private @Nullable CompletableFuture<Void> awaited;
+    private NodeProcess process;
 
-    /** The state for which the last check was refused; null if it was not. */
-    private @Nullable StoreState refused;
+    /** Whether jobs send checks at present. */
+    boolean receivesChecks = true;
 
-    private boolean wasLeading;
-
-    /** Whether any job asks about the store. */
-    boolean isAsked = true;
-
-    /** How the store is configured. */
+    /** The configuration of the store. */
     record Settings(double threshold, Lag lag, ProbeSettings probe, Dormancy dormancy) {
-        static Settings of(RandomGenerator random) {
-            boolean sleeps = random.nextInt(3) == 0;
+        static final double SMALLEST_THRESHOLD = 0.2;
+
+        static Settings random(World world) {
+            boolean sleeps = world.chance(3) == 0;
             return new Settings(
-                    threshold(random),
-                    random.nextBoolean() ? Lag.BY_POSITION : Lag.BY_POSITION_IF_POSSIBLE,
+                    randomThreshold(world),
+                    world.chance(2) == 0 ? Lag.BY_POSITION : Lag.BY_POSITION_IF_POSSIBLE,
                     new ProbeSettings(
-                            Duration.ofMillis(20 + random.nextInt(80)),
+                            Duration.ofMillis(20 + world.chance(80)),
                             Duration.ofMillis(500),
                             Duration.ZERO,
                             Duration.ofSeconds(1),
@@ -92,140 +91,198 @@ final class SimulatedNode implements AutoCloseable {
                     new Dormancy(Duration.ofSeconds(2), Dormancy.WAKE_LIMIT, false));
         }
 
-        static double threshold(RandomGenerator random) {
-            return (200 + random.nextInt(2_000)) / 1_000.0;
+        static double randomThreshold(World world) {
+            return (1_000 * SMALLEST_THRESHOLD + world.chance(2_000)) / 1_000;
         }
     }
 
-    SimulatedNode(World world, HostDiscovery names, Settings settings, HttpFetcher fetcher) {
+    /** The state that a restart of the node loses. */
+    private final class NodeProcess {
+        final Stores stores = new Stores(Set.of(key.type()), List.of());
+        final GroupToStores group = new GroupToStores(SimulatedNode.this::log, moments);
+        final Checker checker = new Checker(stores, new OneNode(), moments, random);
+        final Inventory inventory;
+        final RunningStores running;
+
+        /** The readings for which the last check waits; null if it does not wait. */
+        @Nullable CompletableFuture<Void> awaitedReadings;
+
+        /** The state of the store in which the oracle's last check was refused; null if that check was not refused. */
+        @Nullable StoreState refusedState;
+
+        boolean wasLeading;
+
+        NodeProcess() {
+            NodeThreads storeThread = new NodeThreads(world.scheduler, false);
+            inventory = new Inventory(
+                    SimulatedNode.this::log,
+                    moments,
+                    random,
+                    new Worker("inventory", moments, new NodeThreads(world.scheduler, false)),
+                    new NodeThreads(world.scheduler, true));
+            running = new RunningStores(new RunningStores.Parts(
+                    stores,
+                    settings.dormancy(),
+                    inventory,
+                    source -> discovery,
+                    group,
+                    new RunningStore.Parts(
+                            new Threads(moments),
+                            ProbeObserver.NONE,
+                            new Uncounted(),
+                            fetcher,
+                            storeThread,
+                            moments,
+                            random,
+                            Duration.ofSeconds(1),
+                            store -> StoreListener.all(List.of()),
+                            SimulatedNode.this::log),
+                    storeThread,
+                    () -> {}));
+            group.connect(() -> {}, inventory::refreshNow, () -> rules);
+            group.rulesChanged(rules);
+            group.leadershipChanged(isLeading);
+            running.start(List.of(configuration()));
+            inventory.start();
+        }
+    }
+
+    /** @param random the generator for all that depends on the node's code, so that the world's generator does not */
+    SimulatedNode(
+            World world, HostDiscovery discovery, Settings settings, RandomGenerator random, HttpFetcher fetcher) {
         this.world = world;
+        this.discovery = discovery;
         this.settings = settings;
-        this.threshold = settings.threshold();
+        this.random = random;
+        this.fetcher = fetcher;
+        this.moments = () -> new Moment(world.scheduler.nowNanos(), world.scheduler.nowNanos() / World.MILLI);
         this.key = new StoreKey(world.dialect.type(), NAME);
         this.request = CheckRequest.write("job", key.type(), NAME);
-        this.stores = new Stores(Set.of(key.type()), List.of());
-        Moments moments = () -> new Moment(world.turns.nowNanos(), world.turns.nowNanos() / MILLIS);
-        this.group = new GroupToStores(this::tell, moments);
-        this.checker = new Checker(stores, new OneNode(), moments, world.random);
-        NodeThreads thread = new NodeThreads(world.turns, false);
-        this.inventory = new Inventory(
-                this::tell,
-                moments,
-                world.random,
-                new Worker("inventory", moments, new NodeThreads(world.turns, false)),
-                new NodeThreads(world.turns, true));
-        this.running = new RunningStores(new RunningStores.Parts(
-                stores,
-                settings.dormancy(),
-                inventory,
-                source -> names,
-                group,
-                new RunningStore.Parts(
-                        new Threads(moments),
-                        ProbeObserver.NONE,
-                        new Uncounted(),
-                        fetcher,
-                        thread,
-                        moments,
-                        world.random,
-                        Duration.ofSeconds(1),
-                        store -> StoreListener.all(List.of()),
-                        this::tell),
-                thread,
-                () -> {}));
-        group.connect(() -> {}, inventory::refreshNow, () -> rules);
-        group.leadershipChanged(true);
-        running.start(List.of(configuration()));
-        inventory.start();
+        this.freshnessNanos = settings.probe().defaultFreshness(true).toNanos();
+        this.configuredThreshold = settings.threshold();
+        this.process = new NodeProcess();
     }
 
     private StoreConfig configuration() {
-        MetricSpec lag = new MetricSpec(
-                "lag", threshold, settings.probe().defaultFreshness(true).toNanos(), Measure.AGE, false, Ask.REPLICAS);
+        MetricSpec lag = new MetricSpec("lag", configuredThreshold, freshnessNanos, Measure.AGE, false, Ask.REPLICAS);
         return new StoreConfig(
                 new StoreSpec(key, List.of(lag), IgnoreRules.NONE),
-                new Connections(world, settings.lag(), settings.probe().deadline()),
+                new Connections(world, random, settings.lag(), settings.probe().deadline()),
                 settings.probe(),
                 new SourceSettings.Static(List.of()),
                 List.of(),
                 null);
     }
 
-    private void tell(Event event) {
-        world.story.tell(world.turns.nowNanos(), () -> "               the node: " + event.text());
+    private void log(Event event) {
+        world.events.addNodeEvent(world.scheduler.nowNanos(), event::text);
     }
 
-    /** For how long a host that has joined is waited for. */
-    long joinNanos() {
-        return settings.probe().defaultFreshness(true).toNanos();
+    /** How long a reading is valid, which is also how long the node waits for the first reading of a new host. */
+    long freshnessNanos() {
+        return freshnessNanos;
     }
 
-    void reload(double latest) {
-        threshold = latest;
-        var _ = running.replace(List.of(configuration()));
+    void reload(double threshold) {
+        configuredThreshold = threshold;
+        var _ = process.running.replace(List.of(configuration()));
     }
 
-    /** The group may know of it before the stores do. */
-    void lead(boolean leads) {
+    void restart() {
+        close();
+        discovery.nodeRestarted();
+        process = new NodeProcess();
+    }
+
+    boolean isLeading() {
+        return isLeading;
+    }
+
+    /** As in a real node, checks see the change at once, and the stores are notified a moment later. */
+    void setLeading(boolean leads) {
         isLeading = leads;
-        world.turns.inNode(world.random.nextInt(50) * MILLIS, false, () -> group.leadershipChanged(isLeading));
+        world.scheduler.afterInNode(
+                random.nextInt(50) * World.MILLI, false, () -> process.group.leadershipChanged(isLeading));
     }
 
-    void apply(RuleCommand command) {
+    void skipHost(InstanceKey host) {
+        skipped.add(host);
+        apply(new RuleCommand.SkipHost(host.toString(), Expiry.NEVER, origin()));
+    }
+
+    void recoverHost(InstanceKey host) {
+        skipped.remove(host);
+        apply(new RuleCommand.RecoverHost(host.toString(), origin()));
+    }
+
+    void recoverAllHosts() {
+        List.copyOf(skipped).forEach(this::recoverHost);
+    }
+
+    private RuleOrigin origin() {
+        return RuleOrigin.at(moments.now().epochMillis());
+    }
+
+    private void apply(RuleCommand command) {
         rules = rules.apply(command).rules();
-        group.rulesChanged(rules);
+        process.group.rulesChanged(rules);
     }
 
-    boolean isSkipped(InstanceKey server) {
-        return rules.isSkipped(server, NAME, world.turns.nowNanos() / MILLIS);
+    boolean hasSkippedHosts() {
+        return !skipped.isEmpty();
     }
 
-    /** The threshold by which checks are answered now. */
+    boolean isSkipped(InstanceKey host) {
+        return skipped.contains(host);
+    }
+
+    /** The threshold that checks use now. After a reload, it is the old one until the new store is ready. */
     double threshold() {
-        LiveStore served = stores.find(key);
+        LiveStore served = process.stores.find(key);
         return served == null
-                ? threshold
+                ? configuredThreshold
                 : served.state().spec().metrics().getFirst().threshold();
     }
 
-    /** The same, and null also if the last answer was a refusal, and nothing has changed but the time: a refusal stays one then. */
-    @Nullable Verdict checkAgain() {
-        LiveStore served = stores.find(key);
+    /**
+     * Like {@link #check}, but returns null without a check if the last one was refused and only the time has changed
+     * since. Time alone never turns a refusal into a 200.
+     */
+    @Nullable Verdict checkUnlessStillRefused() {
+        LiveStore served = process.stores.find(key);
         StoreState state = served == null ? null : served.state();
-        if (state != null && state.equals(refused) && isLeading == wasLeading) {
+        if (state != null && state.equals(process.refusedState) && isLeading == process.wasLeading) {
             return null;
         }
         Verdict verdict = check();
-        refused = verdict == null || verdict.allows() ? null : state;
-        wasLeading = isLeading;
+        process.refusedState = verdict == null || verdict.allows() ? null : state;
+        process.wasLeading = isLeading;
         return verdict;
     }
 
-    /** What a job is answered that asks now; null while its check waits for newer readings. */
+    /** The answer to a check at this instant; null while the check waits for newer readings. */
     @Nullable Verdict check() {
-        CompletableFuture<Void> last = awaited;
-        if (last == null && checker.needsNewReadings(request)) {
-            last = checker.newReadings(request).toCompletableFuture();
-            awaited = last;
+        if (process.awaitedReadings == null && process.checker.needsNewReadings(request)) {
+            process.awaitedReadings = process.checker.newReadings(request).toCompletableFuture();
         }
-        if (last != null && !last.isDone()) {
+        if (process.awaitedReadings != null && !process.awaitedReadings.isDone()) {
             return null;
         }
-        awaited = null;
-        return checker.check(request);
+        process.awaitedReadings = null;
+        return process.checker.check(request);
     }
 
-    /** Whether the primary cannot be asked, so that the replicas' own word counts. */
-    boolean believesReplicas() {
-        StoreReport report = running.report(key);
+    /** Whether the node falls back to {@code Seconds_Behind_Source}, because it cannot probe the primary. */
+    boolean usesLagReportedByReplicas() {
+        StoreReport report = process.running.report(key);
         return report != null
                 && report.hosts().getFirst().stream()
                         .anyMatch(host -> host.reading() instanceof Reading.Value value && value.mayJump());
     }
 
-    /** What it knows of each server, in words. */
-    List<String> knowledge() {
-        StoreReport report = running.report(key);
+    /** The status and the latest reading of each host, for the report of a wrong answer. */
+    List<String> describeHosts() {
+        StoreReport report = process.running.report(key);
         return report == null
                 ? List.of()
                 : report.hosts().getFirst().stream()
@@ -235,11 +292,11 @@ final class SimulatedNode implements AutoCloseable {
 
     @Override
     public void close() {
-        running.close();
-        inventory.close();
+        process.running.close();
+        process.inventory.close();
     }
 
-    /** Asks servers in simulated time. */
+    /** Runs the probe loops in simulated time. */
     private final class Threads extends SteppedThreads {
         Threads(Moments moments) {
             super(moments);
@@ -247,7 +304,7 @@ final class SimulatedNode implements AutoCloseable {
 
         @Override
         protected void begin(Loop loop) {
-            world.turns.repeat(new Scheduler.Loop() {
+            world.scheduler.repeat(new Scheduler.Loop() {
                 @Override
                 public long dueNanos() {
                     return loop.dueNanos();
@@ -263,11 +320,11 @@ final class SimulatedNode implements AutoCloseable {
         @Override
         protected List<InetAddress> find(String name) {
             Database server = world.addresses.get(new InstanceKey(name, Database.PORT));
-            return server == null ? List.of() : List.of(server.place);
+            return server == null ? List.of() : List.of(server.machine);
         }
     }
 
-    /** The group of a node, in which the simulation decides whether the node leads. */
+    /** A group in which the simulation decides whether the node is the leader. */
     private final class OneNode implements Group {
         @Override
         public boolean isLeading() {
@@ -301,7 +358,7 @@ final class SimulatedNode implements AutoCloseable {
         public void close() {}
     }
 
-    /** There are no HTTP checks. */
+    /** The simulated store has no HTTP checks of hosts. */
     private static final class Uncounted implements HostCheckObserver {
         @Override
         public void answered(int status) {}

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** One {@link History} after another on each processor, until time is up or one of them has a wrong answer. */
+/** Runs one {@link History} after another on each processor. The counters can be read from any thread. */
 public final class Simulation implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
@@ -28,34 +28,32 @@ public final class Simulation implements AutoCloseable {
      * A wrong answer.
      *
      * @param seed repeats the history
-     * @param story what has happened, line by line
+     * @param events the events of the history, one on each line
      */
-    public record Failure(long seed, String what, String story) {}
+    public record Failure(long seed, String what, String events) {}
 
-    /** Begins with this seed, and goes on with those after it. */
+    /** @param seed the seed of the first history; the others have the following numbers */
     public Simulation(long seed) {
         this(seed, 1);
     }
 
-    /**
-     * @param strictness the share of the threshold that is demanded: more than the node promises if it is less than 1
-     */
+    /** @param strictness the share of the threshold that the oracle allows; 1 is what the node promises */
     Simulation(long seed, double strictness) {
         this.next = new AtomicLong(seed);
         this.strictness = strictness;
     }
 
-    /** How many histories have come to their end; any thread. */
+    /** How many histories have ended. */
     public long histories() {
         return done.get();
     }
 
-    /** How often a job was refused because a replica was behind by more than the threshold; any thread. */
+    /** How often a job was refused because a replica was behind by more than the threshold. */
     public long refusals() {
         return refusals.get();
     }
 
-    /** For how long jobs were refused although all was well, one line for each kind of trouble before; any thread. */
+    /** How long jobs were refused although all servers were healthy, with a line for each kind of incident. */
     public String needlessRefusals() {
         synchronized (needless) {
             return needless.toString();
@@ -63,7 +61,9 @@ public final class Simulation implements AutoCloseable {
     }
 
     /**
-     * Runs so many histories at most, and begins none after the limit. Returns the first wrong answer; null for none.
+     * Runs this many histories, but starts none after the time limit or a wrong answer.
+     *
+     * @return the first wrong answer; null if there was none
      */
     public @Nullable Failure run(long histories, Duration limit) throws InterruptedException {
         long end = next.get() + histories;
@@ -88,7 +88,7 @@ public final class Simulation implements AutoCloseable {
     }
 
     private void run(long seed) {
-        History.Result result = History.run(seed, strictness, fetcher);
+        History.Result result = History.run(seed, seed, strictness, fetcher);
         done.incrementAndGet();
         refusals.addAndGet(result.refusals());
         synchronized (needless) {
@@ -96,7 +96,7 @@ public final class Simulation implements AutoCloseable {
         }
         if (result.wrong() != null) {
             failure.compareAndSet(
-                    null, new Failure(seed, result.wrong(), result.story().toString()));
+                    null, new Failure(seed, result.wrong(), result.events().toString()));
         }
     }
 

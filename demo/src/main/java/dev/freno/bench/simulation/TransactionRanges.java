@@ -5,50 +5,52 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Which transactions a server has, by their writers and numbers. There may be gaps. */
+/** The sequence numbers of the transactions that a server has executed, for each writer. There may be gaps. */
 final class TransactionRanges {
-    /** For each writer the first and the last number of each unbroken range, in ascending order. */
-    private final Map<String, List<long[]>> ranges = new TreeMap<>();
+    /** For each writer, the first and the last number of each unbroken range, in ascending order. */
+    private final Map<String, List<long[]>> rangesByWriter = new TreeMap<>();
 
     void add(String writer, long number) {
-        List<long[]> its = ranges.computeIfAbsent(writer, first -> new ArrayList<>());
-        int at = its.size();
-        while (at > 0 && its.get(at - 1)[0] > number) {
-            at--;
+        List<long[]> ranges = rangesByWriter.computeIfAbsent(writer, _ -> new ArrayList<>());
+        int index = ranges.size();
+        while (index > 0 && ranges.get(index - 1)[0] > number) {
+            index--;
         }
-        its.add(at, new long[] {number, number});
-        join(its, at + 1);
-        join(its, at);
+        ranges.add(index, new long[] {number, number});
+        joinWithPrevious(ranges, index + 1);
+        joinWithPrevious(ranges, index);
     }
 
-    private static void join(List<long[]> ranges, int at) {
-        if (at > 0 && at < ranges.size() && ranges.get(at - 1)[1] + 1 >= ranges.get(at)[0]) {
-            ranges.get(at - 1)[1] = Math.max(ranges.get(at - 1)[1], ranges.remove(at)[1]);
+    private static void joinWithPrevious(List<long[]> ranges, int index) {
+        if (index > 0 && index < ranges.size() && ranges.get(index - 1)[1] + 1 >= ranges.get(index)[0]) {
+            ranges.get(index - 1)[1] = Math.max(ranges.get(index - 1)[1], ranges.remove(index)[1]);
         }
     }
 
+    /** The highest sequence number of a writer; 0 if there is none. */
     long last(String writer) {
-        List<long[]> its = ranges.get(writer);
-        return its == null ? 0 : its.getLast()[1];
+        List<long[]> ranges = rangesByWriter.get(writer);
+        return ranges == null ? 0 : ranges.getLast()[1];
     }
 
-    /** As MySQL writes a set of GTIDs. */
-    String gtids() {
+    /** In the format of MySQL's {@code gtid_executed}. */
+    String gtidExecuted() {
         StringBuilder text = new StringBuilder();
-        ranges.forEach((writer, its) -> {
+        rangesByWriter.forEach((writer, ranges) -> {
             text.append(text.isEmpty() ? "" : ",").append(writer);
-            its.forEach(range -> text.append(':').append(range[0]).append('-').append(range[1]));
+            ranges.forEach(
+                    range -> text.append(':').append(range[0]).append('-').append(range[1]));
         });
         return text.toString();
     }
 
-    /** The last transaction of each domain and writer, as MariaDB writes the state of its log. */
-    String lastOfEach() {
+    /** In the format of MariaDB's {@code gtid_binlog_state}: the last transaction of each domain and server. */
+    String gtidBinlogState() {
         StringBuilder text = new StringBuilder();
-        ranges.forEach((writer, its) -> text.append(text.isEmpty() ? "" : ",")
+        rangesByWriter.forEach((writer, ranges) -> text.append(text.isEmpty() ? "" : ",")
                 .append(writer)
                 .append('-')
-                .append(its.getLast()[1]));
+                .append(ranges.getLast()[1]));
         return text.toString();
     }
 }

@@ -9,127 +9,200 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The servers of one store, and the jobs that write to its primary. Knows by how much each server is truly behind. */
+/** The servers of one store, and the application that writes to the primary. Computes the true lag of each server. */
 final class World {
     static final long MILLI = 1_000_000;
 
-    /** An address that always leads to the primary, or soon does again. */
+    /** A DNS name that points to the primary, and is moved soon after a promotion. */
     static final InstanceKey SERVICE = new InstanceKey("primary", Database.PORT);
 
+    /** A relay writes its heartbeat in one of this many steps, which is about three times a second. */
+    private static final int STEPS_PER_HEARTBEAT = 30;
+
     final Dialect dialect;
-    final Scheduler turns;
-    final EventLog story;
-    final RandomGenerator random;
+    final Scheduler scheduler;
+    final EventLog events;
     final List<Database> servers = new ArrayList<>();
-    /** Which server is at each address. */
     final Map<InstanceKey, Database> addresses = new HashMap<>();
 
-    /** Whether replicas know the primary by {@link #SERVICE}. */
+    /** Whether replicas connect to the primary through {@link #SERVICE}. */
     final boolean hasService;
 
-    /** Whether servers may return, be detached or be copied in such a way that they look like what they are not. */
-    final boolean isAmbiguous;
+    /** Whether incidents may disguise the role of a server: an old primary returns writable, or a disk is cloned. */
+    final boolean hasDisguises;
 
-    /** The primary of another cluster, and its replica, which the store lists, too; empty if there are none. */
+    /** Whether the first two servers are a master-master pair, and take turns as the primary. */
+    final boolean hasPair;
+
+    /** Whether the passive server of the pair is writable, as is usual behind a floating address. */
+    final boolean isPassiveWritable;
+
+    /** The primary and the replica of another cluster that the store lists, too; empty if there is none. */
     final List<Database> neighbours = new ArrayList<>();
 
-    /** Whether the first two servers always follow each other, and take turns as the primary. */
-    boolean hasPair;
+    /** The workload outside of incidents. */
+    final Workload usualWorkload;
 
-    /** To which the jobs write. */
+    Workload workload;
+
+    /** The server to which the application and the jobs write. */
     Database primary;
 
-    /** Since when. */
     long promotedNanos;
 
-    /** Since when the primary has something that it did not write while it was the primary. */
-    private final Map<Write, Long> publishedNanos = new HashMap<>();
+    /** Whether the application holds back its writes until a switchover has ended. */
+    boolean isApplicationPaused;
 
-    private final Replication replication;
+    /** The server that stays down, and skipped, after everything else has been repaired; null if there is none. */
+    @Nullable Database underMaintenance;
 
-    /** Whether nothing goes wrong at present: answers come in time. */
-    boolean isCalm = true;
+    /** Whether no incident is under way. */
+    boolean isRepaired = true;
 
-    /** What went wrong at last. */
-    String trouble = "the start";
+    String lastIncident = "the start";
 
+    /** Never used for what the node causes, such as probes, so that a seed does not depend on the node's code. */
+    private final RandomGenerator random;
+
+    /** For a transaction that the primary did not commit as the primary: since when its replicas owe it. */
+    private final Map<Write, Long> owedSinceNanos = new HashMap<>();
+
+    private final Replication replication = new Replication(this);
     private int writes;
     private long newestTimeline = 1;
 
-    World(Dialect dialect, int size, boolean isAmbiguous, Scheduler turns, EventLog story, RandomGenerator random) {
+    World(Dialect dialect, Scheduler scheduler, EventLog events, RandomGenerator random) {
         this.dialect = dialect;
-        this.turns = turns;
-        this.story = story;
+        this.scheduler = scheduler;
+        this.events = events;
         this.random = random;
-        this.isAmbiguous = isAmbiguous;
-        this.replication = new Replication(this);
-        this.hasService = random.nextInt(4) == 0;
-        for (int i = 1; i <= size; i++) {
-            Database server = new Database(i);
+        hasDisguises = chance(4) == 0;
+        hasService = chance(4) == 0;
+        hasPair = dialect.allowsWritesOnReplicas() && !hasService && chance(4) == 0;
+        isPassiveWritable = hasPair && chance(3) == 0;
+        usualWorkload = pick(List.of(Workload.values()));
+        workload = usualWorkload;
+        int size = 2 + chance(3);
+        log(dialect + " with " + size + " servers; the primary is " + workload);
+        for (int number = 1; number <= size; number++) {
+            Database server = new Database(number);
             servers.add(server);
             addresses.put(server.address, server);
         }
         primary = servers.getFirst();
         primary.isReadOnly = false;
         addresses.put(SERVICE, primary);
-        servers.stream().filter(server -> server != primary).forEach(server -> follow(server, primary));
-        if (isAmbiguous && random.nextInt(3) == 0) {
+        servers.subList(1, size).forEach(replica -> setSource(replica, primary));
+        if (hasPair) {
+            log("db1 and db2 replicate from each other" + (isPassiveWritable ? ", and both are writable" : ""));
+            setSource(primary, servers.get(1));
+            servers.get(1).isReadOnly = !isPassiveWritable;
+        }
+        if (hasDisguises && chance(3) == 0) {
             addNeighbours();
         }
-        tick();
+        writeOnPrimary(); // even an idle primary has created its tables
+        step();
+    }
+
+    /** A random number from 0 to {@code bound - 1}. */
+    int chance(int bound) {
+        return random.nextInt(bound);
+    }
+
+    <T> T pick(List<T> choices) {
+        return choices.get(chance(choices.size()));
+    }
+
+    void log(String sentence) {
+        events.addWorldEvent(scheduler.nowNanos(), sentence);
     }
 
     private void addNeighbours() {
-        tell("another cluster is in the store");
-        for (int i = 8; i <= 9; i++) {
-            Database server = new Database(i);
-            server.cluster = "another";
+        log("another cluster is in the store");
+        for (int number = 8; number <= 9; number++) {
+            Database server = new Database(number);
+            server.systemIdentifier = "another";
             neighbours.add(server);
             addresses.put(server.address, server);
         }
         neighbours.getFirst().isReadOnly = false;
-        neighbours.getLast().follows = neighbours.getFirst().address;
+        neighbours.getLast().sourceAddress = neighbours.getFirst().address;
     }
 
-    void tell(String sentence) {
-        story.tell(turns.nowNanos(), () -> sentence);
-    }
-
-    /** Jobs write, and replicas apply, every few milliseconds. */
-    private void tick() {
-        if (primary.isRunning() && !primary.isReadOnly && random.nextInt(3) > 0) {
-            // Two primaries need a replication domain each, as the manuals of MariaDB and the node say.
-            write(primary, hasPair ? primary.name.substring(2) : random.nextInt(4) == 0 ? "1" : "0");
+    /** Commits and replicates transactions, every 10 ms on average. */
+    private void step() {
+        if (random.nextDouble() < workload.writesPerStep) {
+            writeOnPrimary();
         }
         if (!neighbours.isEmpty()) {
-            write(neighbours.getFirst(), "8");
+            commit(neighbours.getFirst(), "8", false);
             neighbours.forEach(replication::step);
         }
         for (Database server : servers) {
+            String heartbeatDomain = server.heartbeatDomain;
+            if (heartbeatDomain != null && server.isRunning() && chance(STEPS_PER_HEARTBEAT) == 0) {
+                commit(server, heartbeatDomain, true);
+            }
             replication.step(server);
             if (server.isReachable()) {
-                server.reachedNanos = Math.min(server.reachedNanos, turns.nowNanos());
+                server.reachedNanos = Math.min(server.reachedNanos, scheduler.nowNanos());
             } else {
-                server.silentNanos = turns.nowNanos();
+                server.unreachableNanos = scheduler.nowNanos();
             }
         }
-        turns.in((2 + random.nextInt(16)) * MILLI, this::tick);
+        scheduler.after((2 + chance(16)) * MILLI, this::step);
     }
 
-    private void write(Database server, String domain) {
-        server.add(new Write(
-                writes++, domain, dialect.writer(server, domain), dialect.number(server, domain), turns.nowNanos()));
+    /** Commits one transaction of the application, if the primary accepts writes. */
+    void writeOnPrimary() {
+        if (primary.isRunning() && !primary.isReadOnly && !isApplicationPaused) {
+            commit(primary, domainOf(primary), false);
+        }
+    }
+
+    /** Whether the primary has any transaction with its own {@code server_uuid} or {@code server_id}. */
+    boolean hasPrimaryEverWritten() {
+        return primary.log.stream().anyMatch(write -> write.writer().equals(dialect.writer(primary, write.domain())));
+    }
+
+    /** Commits a transaction despite {@code read_only}, as {@code ANALYZE TABLE} does. */
+    void writeErrantTransaction(Database server) {
+        log(server + " commits an errant transaction");
+        commit(server, domainOf(server), true);
+    }
+
+    /** The servers of a pair need a replication domain each, as the manuals of MariaDB and freno demand. */
+    private String domainOf(Database server) {
+        if (hasPair) {
+            return server.name.substring(2);
+        }
+        return chance(4) == 0 ? "1" : "0";
+    }
+
+    private void commit(Database server, String domain, boolean isLocal) {
+        String writer = dialect.writer(server, domain);
+        long number = dialect.nextNumber(server, domain);
+        server.commit(new Write(writes++, domain, writer, number, scheduler.nowNanos(), isLocal));
     }
 
     void fail(Database server, Health how) {
         server.health = how;
-        tell(server
+        log(server
                 + switch (how) {
-                    case STOPPED -> " stops";
+                    case SHUTTING_DOWN -> " shuts down cleanly";
+                    case STOPPED -> " crashes";
                     case FROZEN -> " freezes";
                     case DEAD -> " loses its machine";
                     case RUNNING -> throw new IllegalArgumentException("that is no failure");
                 });
+        if (how == Health.SHUTTING_DOWN) {
+            scheduler.after((20 + chance(800)) * MILLI, () -> {
+                if (server.health == Health.SHUTTING_DOWN) {
+                    server.health = Health.STOPPED;
+                }
+            });
+        }
     }
 
     void recover(Database server) {
@@ -141,51 +214,71 @@ final class World {
             server.disconnect();
         }
         server.health = Health.RUNNING;
-        tell(server + " is back");
+        log(server + " is back");
     }
 
-    /** Has a server follow another one from now on, or none. */
-    void follow(Database server, @Nullable Database source) {
+    /** Points a server's replication channel to a source and starts it, or removes the channel for null. */
+    void setSource(Database server, @Nullable Database source) {
         server.disconnect();
-        server.isDetached = false;
-        server.lastSource = source == null ? null : server.lastSource;
-        server.ledNanos = server.follows == null ? turns.nowNanos() : server.ledNanos;
-        server.follows = source == null ? null : source == primary && hasService ? SERVICE : source.address;
+        server.isReplicationStopped = false;
+        if (server.sourceAddress == null) {
+            server.demotedNanos = scheduler.nowNanos();
+        }
+        if (source == null) {
+            server.lastSource = null;
+            server.sourceAddress = null;
+        } else {
+            server.sourceAddress = source == primary && hasService ? SERVICE : source.address;
+        }
     }
 
-    /** The primary gets something from the other one of a pair: what was lost with that one until now. */
-    void publish(Write write) {
-        publishedNanos.put(write, turns.nowNanos());
+    /** The other server of the pair, if there is a pair. */
+    @Nullable Database passivePrimary() {
+        return hasPair ? servers.get(primary == servers.getFirst() ? 1 : 0) : null;
     }
 
-    /** The jobs write to this one from now on. */
+    /** Records that the primary has received a transaction from the other server of the pair. */
+    void recordArrivalOnPrimary(Write write) {
+        owedSinceNanos.put(write, scheduler.nowNanos());
+    }
+
+    /** Makes a server writable, and moves the application to it. */
     void promote(Database next) {
         next.isReadOnly = false;
-        // The shared archive shows which numbers are taken: two histories with the same number look the same.
+        next.heartbeatDomain = null;
+        isApplicationPaused = false;
+        // With a shared WAL archive, PostgreSQL never uses a timeline twice.
         next.timeline = ++newestTimeline;
-        // No other server can have missed what only this one had.
-        next.log.stream().filter(write -> !primary.has.get(write.place())).forEach(this::publish);
+        // Until now, the other servers did not owe the transactions that the old primary lacks.
+        next.log.stream().filter(write -> !primary.hasExecuted(write)).forEach(this::recordArrivalOnPrimary);
         for (Database server : servers) {
-            server.complete = 0;
-            server.reachedNanos = server.isReachable() ? turns.nowNanos() : Long.MAX_VALUE;
+            server.verifiedPrefix = 0;
+            server.reachedNanos = server.isReachable() ? scheduler.nowNanos() : Long.MAX_VALUE;
         }
         primary = next;
-        promotedNanos = turns.nowNanos();
+        promotedNanos = scheduler.nowNanos();
+        if (dialect instanceof PostgresDialect) {
+            writeOnPrimary(); // the end-of-recovery record
+        }
     }
 
-    /** For how long a server has lacked something that the primary has; 0 if it lacks nothing. */
+    /** Whether replication delivers this transaction of the primary's log to every replica that lacks it. */
+    boolean isOwed(Write write) {
+        return !write.isLocal() || dialect.sendsAllMissingTransactions();
+    }
+
+    /** For how long a server has lacked a transaction that the primary has; 0 if it lacks none. */
     long lagNanos(Database server) {
         if (server == primary) {
             return 0;
         }
-        while (server.complete < primary.log.size()
-                && server.has.get(primary.log.get(server.complete).place())) {
-            server.complete++;
+        for (; server.verifiedPrefix < primary.log.size(); server.verifiedPrefix++) {
+            Write write = primary.log.get(server.verifiedPrefix);
+            if (!server.hasExecuted(write) && isOwed(write)) {
+                Long sinceNanos = owedSinceNanos.isEmpty() ? null : owedSinceNanos.get(write);
+                return scheduler.nowNanos() - (sinceNanos == null ? write.atNanos() : sinceNanos);
+            }
         }
-        if (server.complete == primary.log.size()) {
-            return 0;
-        }
-        Write missing = primary.log.get(server.complete);
-        return turns.nowNanos() - publishedNanos.getOrDefault(missing, missing.atNanos());
+        return 0;
     }
 }

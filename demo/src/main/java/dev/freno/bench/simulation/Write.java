@@ -1,12 +1,14 @@
 package dev.freno.bench.simulation;
 
 /**
- * A transaction that a job has committed.
+ * A committed transaction.
  *
- * @param place its own among all that were ever written, from 0
- * @param domain the replication domain, for MariaDB
- * @param writer by which servers count it: they number transactions for each writer
- * @param number among those of its writer; for PostgreSQL where the log ends with it
+ * @param index its number among all transactions of the history, from 0
+ * @param domain MariaDB's replication domain
+ * @param writer the GTID without its sequence number: a {@code server_uuid}, or a domain and a {@code server_id}
+ * @param number the sequence number of the GTID; for PostgreSQL, the number of the WAL record
  * @param atNanos when it was committed
+ * @param isLocal whether it was committed on another server than the primary: an errant transaction, or the heartbeat
+ *     of a relay
  */
-record Write(int place, String domain, String writer, long number, long atNanos) {}
+record Write(int index, String domain, String writer, long number, long atNanos, boolean isLocal) {}

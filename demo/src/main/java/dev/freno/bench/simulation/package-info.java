@@ -1,8 +1,22 @@
 /**
- * A whole store in simulated time: database servers that fail in every way, and the real code of a node that watches them and answers checks. {@link
- * dev.freno.bench.simulation.History} is one run, which a seed decides. The {@link dev.freno.bench.simulation.Oracle} knows the true lag.
+ * Runs the real code of a node against simulated database servers, in simulated time, and compares each answer with the
+ * true replication lag.
  *
- * <p>Only {@link dev.freno.bench.simulation.SimulatedNode} and the {@link dev.freno.bench.simulation.Connections} know the classes of the node.
+ * <p>A {@link dev.freno.bench.simulation.History} is one run, which its seed determines. For example, db1 feeds db2 and
+ * db3, and the threshold is 1 s:
+ *
+ * <pre>
+ *  6.2 s  db2 applies nothing for 3000 ms     from 7.2 s on, a 200 is wrong
+ *  8.0 s  db1 loses its machine
+ * 10.5 s  db3 is promoted to replace db1
+ * 11.0 s  db2 replicates from db3
+ * 14.0 s  everything is repaired              from 19.0 s on, a refusal is wrong
+ * </pre>
+ *
+ * <p>{@link dev.freno.bench.simulation.Incidents} chooses the events, the {@link dev.freno.bench.simulation.World}
+ * holds the servers, and the {@link dev.freno.bench.simulation.Oracle} judges the answers. The world never depends on
+ * what the node does, and has its own random generator. A seed therefore describes the same events after the node's
+ * code has changed.
  */
 @NullMarked
 package dev.freno.bench.simulation;

@@ -3,18 +3,21 @@ package dev.freno.bench.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.LogLevels;
+import dev.freno.server.net.HttpFetcher;
+import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SimulationTest {
-    private static final int HISTORIES = 3_000;
-    /** A busy machine plays fewer. */
-    private static final Duration LIMIT = Duration.ofSeconds(15);
+    /** Every machine runs all of these, however long that takes. {@code freno bench simulate} runs more. */
+    private static final int HISTORIES = 300;
 
-    /** The node warns of everything that goes wrong. */
+    private static final Duration NO_LIMIT = Duration.ofDays(1);
+
+    /** The node logs a warning for each incident. */
     @BeforeAll
     static void logLittle() {
         LogLevels.quiet();
@@ -23,66 +26,58 @@ class SimulationTest {
     @Test
     void run_whateverHappensToTheServers_findsNoWrongAnswer() throws InterruptedException {
         try (Simulation simulation = new Simulation(0)) {
-            Simulation.Failure failure = simulation.run(HISTORIES, LIMIT);
-            assertThat(failure)
-                    .as(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed() + "\n"
-                            + failure.story())
-                    .isNull();
-            assertThat(simulation.refusals()).isGreaterThan(simulation.histories());
+            assertNoWrongAnswer(simulation.run(HISTORIES, NO_LIMIT));
+            assertThat(simulation.histories()).isEqualTo(HISTORIES);
+            assertThat(simulation.refusals()).isGreaterThan(HISTORIES);
         }
     }
 
-    /**
-     * A pair of primaries of which one was down, a leader that froze just after it had moved to another address, a new
-     * primary that was not asked for its position yet, a replica that was asked for its own lag while it moved to
-     * another source, a primary that died before a reload, a check that waited while the store fell asleep, a replica
-     * of an old primary that nobody writes to any more, a replica in doubt that the node could not ask while its own
-     * machine stood still, a server that follows its primary again when it is back, as it did before it led for a
-     * while, and an old primary behind the name of a service that a new replica is not connected to yet.
-     */
-    @ParameterizedTest
-    @ValueSource(
-            longs = {
-                20_270_998,
-                31_036_164,
-                40_004_289,
-                60_009_923,
-                100_007_496,
-                100_044_100,
-                810_007_831,
-                865_303_998,
-                930_001_751,
-                1_300_013_906
-            })
-    void run_ofAHistoryThatHadAWrongAnswer_findsNone(long seed) throws InterruptedException {
-        try (Simulation simulation = new Simulation(seed)) {
-            assertThat(simulation.run(1, LIMIT)).isNull();
-        }
+    private static void assertNoWrongAnswer(Simulation.Failure failure) {
+        assertThat(failure)
+                .withFailMessage(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed()
+                        + "\n" + failure.what() + "\n" + failure.events())
+                .isNull();
     }
 
-    /**
-     * The old primary was up again and took writes, and a replica still followed it, or the new primary still named it.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {347, 467, 592, 1_000_042, 2_008_067})
-    void run_ofAHistoryInWhichTheOldPrimaryReturns_findsNoWrongAnswer(long seed) throws InterruptedException {
-        try (Simulation simulation = new Simulation(seed)) {
-            assertThat(simulation.run(1, LIMIT)).isNull();
-        }
-    }
-
-    /** As a node would look that reports three quarters of each lag. */
+    /** The node and the world shared a random generator, so that one more probe turned a seed into another history. */
     @Test
-    void run_whenMoreIsDemandedThanTheNodePromises_tellsWhatWasWrong() throws InterruptedException {
+    void history_whenTheNodeBehavesDifferently_hasTheSameEvents() {
+        Vertx vertx = Vertx.vertx();
+        List<String> events = new ArrayList<>();
+        try (HttpFetcher fetcher = new HttpFetcher(vertx)) {
+            for (long seed = 0; seed < 20; seed++) {
+                EventLog one = History.run(seed, seed, 1, fetcher).events();
+                EventLog other = History.run(seed, seed + 1, 1, fetcher).events();
+                assertThat(other.worldEvents()).isEqualTo(one.worldEvents());
+                assertThat(other.toString()).as("with the node's events").isNotEqualTo(one.toString());
+                events.addAll(one.worldEvents());
+            }
+        } finally {
+            vertx.close().toCompletionStage().toCompletableFuture().join();
+        }
+        assertThat(String.join("\n", events))
+                .contains(
+                        "servers; the primary is IDLE",
+                        "commits an errant transaction",
+                        "writes a heartbeat of its own",
+                        "replicate from each other",
+                        "shuts down cleanly",
+                        "is down for maintenance",
+                        "freno is restarted");
+    }
+
+    /** The oracle must catch a node that reports only three quarters of each lag. */
+    @Test
+    void run_whenMoreIsDemandedThanTheNodePromises_reportsTheWrongAnswer() throws InterruptedException {
         Simulation.Failure failure;
         try (Simulation simulation = new Simulation(0, 0.75)) {
-            failure = simulation.run(HISTORIES, LIMIT);
+            failure = simulation.run(HISTORIES, NO_LIMIT);
         }
         assertThat(failure).isNotNull();
         assertThat(failure.what()).startsWith("a job may write, although db");
-        assertThat(failure.story()).contains("the node: ", "WRONG: " + failure.what());
+        assertThat(failure.events()).contains("the node: ", "WRONG: " + failure.what());
         try (Simulation again = new Simulation(failure.seed(), 0.75)) {
-            assertThat(again.run(1, LIMIT)).as("the same seed").isEqualTo(failure);
+            assertThat(again.run(1, NO_LIMIT)).as("the same seed").isEqualTo(failure);
         }
     }
 }

@@ -127,7 +127,7 @@ abstract class MaintenanceScenarios extends MaintenanceFixture {
         }
     }
 
-    /** On MySQL, the replica's position from before the reset was remembered, and writes were refused until a reload. */
+    /** The position of a replica from before the reset was remembered, and writes were refused until a reload. */
     @ParameterizedTest
     @EnumSource
     void check_afterTheBinaryLogsOfAllServersAreReset_isAllowed(Workload workload) {

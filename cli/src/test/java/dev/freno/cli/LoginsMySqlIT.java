@@ -111,6 +111,15 @@ class LoginsMySqlIT {
         assertThat(logins.errorOf(byTcp("old"))).contains("Access denied", "caching_sha2_password works");
     }
 
+    /** The server picks one of three methods for each unknown name, so twenty names meet all of them. */
+    @Test
+    void logIn_withAnUnknownAccount_isAlwaysAccessDenied() {
+        logins.environment.put("MYSQL_PWD", "secret");
+        for (int i = 0; i < 20; i++) {
+            assertThat(logins.errorOf(byTcp("unknown" + i))).contains("Access denied for user 'unknown" + i + "'");
+        }
+    }
+
     @Test
     void explain_printsGrantsThatWork() throws SQLException {
         server.execute("create user reader", "grant select on shop.t to reader");

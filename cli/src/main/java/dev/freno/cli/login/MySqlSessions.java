@@ -16,6 +16,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -45,6 +47,9 @@ final class MySqlSessions {
     private static final String PREPARE_SESSION = "SET sql_mode = IF(@@global.sql_mode LIKE '%IGNORE_SPACE%',"
             + " @@sql_mode, REPLACE(@@sql_mode, 'IGNORE_SPACE', '')),"
             + " autocommit = 1, sql_select_limit = 18446744073709551615, completion_type = 0";
+
+    private static final Pattern UNAVAILABLE_METHOD =
+            Pattern.compile("Plugin '(?<ofServer>mysql_native_password)' is not loaded|'sha256_password'");
 
     private MySqlSessions() {}
 
@@ -82,16 +87,20 @@ final class MySqlSessions {
     }
 
     /**
-     * To hide which accounts exist, MySQL asks an unknown account for a random authentication method. The driver lacks
-     * one of these methods, and its message does not sound like a refusal.
+     * To hide which accounts exist, MySQL asks an unknown account for a random authentication method. The driver or the
+     * server can lack that method, and their messages do not sound like a refusal.
      */
     private static SQLException reworded(SQLException refused, DatabaseUrl url) {
-        if (!String.valueOf(refused.getMessage()).contains("'sha256_password'")) {
+        Matcher method = UNAVAILABLE_METHOD.matcher(String.valueOf(refused.getMessage()));
+        if (!method.find()) {
             return refused;
         }
+        String unavailable = method.group("ofServer") == null
+                ? "sha256_password, which freno does not support"
+                : method.group("ofServer") + ", which the server has not loaded";
         return new SQLException(
-                "Access denied for user '" + url.user() + "': the account does not exist, or it uses sha256_password,"
-                        + " which freno does not support (caching_sha2_password works)",
+                "Access denied for user '" + url.user() + "': the account does not exist, or it uses " + unavailable
+                        + " (caching_sha2_password works)",
                 "28000",
                 refused);
     }

@@ -24,7 +24,8 @@ public final class ScriptFile {
     /**
      * Returns the text without its byte order mark.
      *
-     * @throws IllegalArgumentException if the file cannot be read, or is neither UTF-8 nor UTF-16 with a byte order mark
+     * @throws IllegalArgumentException if the file cannot be read, or is neither UTF-8 nor UTF-16 with a byte order
+     *     mark
      */
     public static String read(String name, InputStream standardInput) {
         String title = name.equals(STANDARD_INPUT) ? "standard input" : name;

@@ -44,7 +44,9 @@ final class Joins {
         this.key = key;
     }
 
-    /** Returns null unless the statement is a {@code DELETE} or {@code UPDATE} with one chunk, of one of its sources. */
+    /**
+     * Returns null unless the statement is a {@code DELETE} or {@code UPDATE} with one chunk, of one of its sources.
+     */
     static @Nullable Joins of(Connection connection, Dialect dialect, Template statement, TableKey key) {
         List<Integer> chunks = statement.chunks();
         int verb = chunks.size() == 1 ? statement.query(chunks.get(0)) : -1;

@@ -421,7 +421,7 @@ public final class StatementCheck {
             int place = own.at();
             if (IntStream.range(own.query(), part.tokens.size())
                     .filter(i -> part.is(i + 1, "JOIN") || part.is(i + 1, "OUTER"))
-                    .anyMatch(i -> part.is(i, "RIGHT") || part.is(i, "FULL") || (i < place && part.is(i, "LEFT")))) {
+                    .anyMatch(i -> part.is(i, "FULL") || part.is(i, i < place ? "LEFT" : "RIGHT"))) {
                 throw refusal(part, "write JOIN, since rows that have none in " + table + " would be in no chunk");
             }
         }

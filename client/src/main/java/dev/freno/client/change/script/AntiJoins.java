@@ -17,7 +17,8 @@ final class AntiJoins {
      * Rewrites {@code LEFT JOIN p ON … WHERE p.id IS NULL}.
      *
      * @param key the quoted columns of the source's key, which are never NULL
-     * @return null if the condition does not demand that the source has no row, or if the statement uses the source elsewhere
+     * @return null if the condition does not demand that the source has no row, or if the statement uses the source
+     *     elsewhere
      */
     static @Nullable Template ofLeftJoin(Query query, Source source, List<String> key) {
         Template sql = query.sql;

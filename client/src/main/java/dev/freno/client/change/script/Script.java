@@ -24,9 +24,9 @@ public record Script(List<Job> jobs, List<String> notices, List<String> firstVal
      * One statement, one move, or all statements with {@code {chunk}}.
      *
      * @param settings the {@code SET} and {@code COMMIT} statements between the previous job and this one
-     * @param identity the script up to and including this job, from which the name of the job is made. So a later
-     *     statement can be corrected without repeating this one. Empty if the input itself gives the job its name, as in
-     *     earlier releases
+     * @param identity a hash of the script up to and including this job, from which the name of the job is made. So a
+     *     later statement can be corrected without repeating this one. Empty if the input itself gives the job its
+     *     name, as in earlier releases
      * @param sql the job's statements, abbreviated for people
      * @param warnings what will make the job slow
      */

@@ -11,12 +11,14 @@ import dev.freno.client.change.sql.Sessions;
 import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTokenizer;
 import dev.freno.client.change.sql.Template;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,6 +41,8 @@ final class ScriptPlanner {
     private List<Template> statements = List.of();
     private SessionSettings settings = SessionSettings.NONE;
     private List<String> firstValues = List.of();
+    private String identity = "";
+    private int hashedStatements;
 
     /** Has the settings of the statement that is being checked. */
     private @Nullable Connection connection;
@@ -195,7 +199,7 @@ final class ScriptPlanner {
         jobs.add(new Job(
                 Objects.requireNonNull(task),
                 newSettings,
-                String.join(";\n", texts(statements.subList(0, end))),
+                identityUpTo(end),
                 abbreviated(statements.subList(start, end)),
                 warnings));
     }
@@ -228,7 +232,7 @@ final class ScriptPlanner {
         try {
             ChangePlan plan = new StatementSplitter(connection(), childrenFirst).accept(task);
             Template last = changes.get(0).of(plain.get(end - 1));
-            String identity = isAsGiven ? "" : String.join(";\n", texts(statements)) + "\n" + input.table();
+            String identity = isAsGiven ? "" : identityUpTo(statements.size()) + " " + input.table();
             jobs.add(new Job(task, newSettings, identity, abbreviated(changes), warnings(plan, last)));
         } catch (IllegalArgumentException refused) {
             throw new Refusal(withoutStatement(refused), plain);
@@ -242,10 +246,10 @@ final class ScriptPlanner {
 
     private static String withoutChunks(Template statement) {
         Template sql = statement;
-        for (int i = statement.tokens.size() - 1; i >= 0; i--) {
-            if (statement.chunks().contains(i)) {
-                sql = sql.of(sql.is(i - 1, "AND") ? sql.replace(i - 1, i + 1, "") : sql.replace(i, i + 1, "true"));
-            }
+        List<Integer> chunks = statement.chunks();
+        for (int i = chunks.size() - 1; i >= 0; i--) { // from the end, so that earlier positions stay valid
+            int at = chunks.get(i);
+            sql = sql.of(sql.is(at - 1, "AND") ? sql.replace(at - 1, at + 1, "") : sql.replace(at, at + 1, "true"));
         }
         return sql.toString();
     }
@@ -276,6 +280,16 @@ final class ScriptPlanner {
         if (!obstacle.isEmpty()) {
             throw new Refusal("this job needs a checkpoint, but " + obstacle, List.of());
         }
+    }
+
+    /** A chain of hashes, so that a long script is not copied for each of its jobs. Ends must not decrease. */
+    private String identityUpTo(int end) {
+        for (; hashedStatements < end; hashedStatements++) {
+            String text = identity + "\n" + statements.get(hashedStatements);
+            identity = UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
+                    .toString();
+        }
+        return identity;
     }
 
     private void apply(List<Template> newSettings) throws SQLException {

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 
 /** The user variables of MySQL and MariaDB, such as {@code @cutoff}, which exist on one connection only. */
 final class UserVariables {
-    private static final Pattern CONSTANT = Pattern.compile(
-            "NULL|-?[\\d.]++([eE][-+]?\\d++)?|X'\\p{XDigit}*+'|CONVERT\\(X'\\p{XDigit}*+' USING \\w++\\) COLLATE \\w++");
+    private static final Pattern CONSTANT = Pattern.compile("NULL|-?[\\d.]++([eE][-+]?\\d++)?|X'\\p{XDigit}*+'"
+            + "|CONVERT\\(X'\\p{XDigit}*+' USING \\w++\\) COLLATE \\w++");
 
     private UserVariables() {}
 

@@ -122,7 +122,9 @@ final class WithQueries {
         return sql.of(sql.replace(use.at(), use.at() + 1, subquery + (hasAlias ? "" : " AS " + use.table())));
     }
 
-    /** {@code WITH d AS (DELETE … RETURNING …) SELECT count(*) FROM d} is that {@code DELETE}: freno prints the count. */
+    /**
+     * {@code WITH d AS (DELETE … RETURNING …) SELECT count(*) FROM d} is that {@code DELETE}: freno prints the count.
+     */
     private static Template withoutCount(Template sql, Definition change) {
         String main = sql.text(change.end(), sql.tokens.size());
         boolean onlyCounts = main.matches("(?i)SELECT count ?\\( ?[*\\w]+ ?\\)( (AS )?\\w+)? FROM \\w+");

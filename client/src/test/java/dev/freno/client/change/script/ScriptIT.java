@@ -54,6 +54,7 @@ class ScriptIT extends ScriptContract {
                 "DELETE o FROM orders o LEFT JOIN items i ON i.order_id = o.id AND i.price > 2"
                         + " LEFT JOIN orders p ON p.id = o.customer WHERE i.order_id IS NULL AND p.total < 50",
                 "DELETE o FROM orders o LEFT JOIN items i ON i.order_id = o.id WHERE i.id IS NULL AND price IS NULL",
+                "DELETE i FROM orders o RIGHT JOIN items i ON o.id = i.order_id WHERE o.id IS NULL",
                 "DELETE i.* FROM orders o LEFT JOIN items i ON o.id = i.order_id WHERE o.total < 50 AND i.price > 2",
                 "DELETE FROM i USING items i, orders o WHERE o.id = i.order_id AND (total < 9 OR price = 1)",
                 "DELETE i FROM items i JOIN orders USING (id) WHERE total < 50",

@@ -193,6 +193,16 @@ class ReplicationIT {
     }
 
     @Test
+    void explain_namesTheSituation() {
+        Eventually.eventually(
+                "the situation",
+                LocalNode.SOON,
+                () -> node.text("/explain/app/mysql/strict"),
+                text -> text.contains("The situation is 'steady': writes go to "
+                        + lab.primary().address() + "."));
+    }
+
+    @Test
     void skipHost_whenCommitted_countsForTheVeryNextCheck() {
         String worst = node.awaitCheck("numbered", 429).text("Host");
         for (int i = 0; i < 20; i++) {

@@ -111,8 +111,8 @@ final class JobCases {
                 condition,
                 assignments,
                 new Commands(dice, schema, action, reads, condition, assignments).generate(),
-                account(action),
-                events(action),
+                account(action, condition),
+                events(action, condition),
                 hasLongKeys ? 1_200 : reads == Reads.AN_INDEX ? 120 : dice.between(20, 50),
                 hasLongKeys ? 200 : dice.between(3, 8),
                 hasLongKeys);
@@ -172,7 +172,18 @@ final class JobCases {
         };
     }
 
-    private Account account(Action action) {
+    /**
+     * MySQL and MariaDB hide the body of a function. A job then has to watch all tables of the database to tell whether
+     * a row still matches. With rights on single tables it cannot, and keeps such rows, as the manual says.
+     */
+    private boolean needsRightsOnDatabase(String condition) {
+        return !schema.isPostgres() && condition.contains("count_orders");
+    }
+
+    private Account account(Action action, String condition) {
+        if (needsRightsOnDatabase(condition)) {
+            return Account.OWNER;
+        }
         if (schema.hasTenants() || schema.quirk() == Quirk.POLICY_KEEPS_ROWS) {
             return Account.COLLEAGUE;
         }
@@ -184,7 +195,7 @@ final class JobCases {
     }
 
     /** Each case has only a few kinds of events, so that a failure shows which of them matter. */
-    private Set<Event> events(Action action) {
+    private Set<Event> events(Action action, String condition) {
         Set<Event> events = EnumSet.noneOf(Event.class);
         for (Event event : EnumSet.complementOf(EnumSet.of(Event.ADVICE))) {
             int oneIn =
@@ -202,7 +213,7 @@ final class JobCases {
         if (schema.key() != Schema.Key.STAGE_AND_ID || action == Action.COPY) {
             events.remove(Event.CHANGE_KEY);
         }
-        if (schema.hasTenants() || schema.quirk() == Quirk.POLICY_KEEPS_ROWS) {
+        if (schema.hasTenants() || schema.quirk() == Quirk.POLICY_KEEPS_ROWS || needsRightsOnDatabase(condition)) {
             events.remove(Event.CHANGE_ROLE);
         }
         return events;

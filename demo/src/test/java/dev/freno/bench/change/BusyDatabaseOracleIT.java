@@ -1,0 +1,38 @@
+package dev.freno.bench.change;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The quick part of {@code freno bench change-oracle}. A failure names its seed, which that command repeats with
+ * {@code --jobs 1 --seed N}.
+ */
+class BusyDatabaseOracleIT {
+    private static final int JOBS = 40;
+
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "POSTGRESQL"})
+    void jobs_withEventsBetweenTheirChunks_breakNoProperty(ServerKind kind) throws SQLException {
+        runJobs(kind, JOBS);
+    }
+
+    static void runJobs(ServerKind kind, int jobs) throws SQLException {
+        try (ChangeOracle oracle = new ChangeOracle(kind, Path.of(System.getProperty("mysql.root", "/")))) {
+            List<String> violations = new ArrayList<>();
+            for (long seed = 1; seed <= jobs; seed++) {
+                ChangeOracle.Result result = oracle.run(seed);
+                if (result.isViolation()) {
+                    violations.add(result.story());
+                }
+            }
+            assertThat(violations).isEmpty();
+            assertThat(oracle.hasExecutedEnough()).as(oracle.summary()).isTrue();
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package dev.freno.bench.change;
+
+import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@link BusyDatabaseOracleIT} on a real MySQL: see CONTRIBUTING.md. */
+@Tag("mysql")
+class BusyDatabaseOracleMySqlIT {
+    private static final int JOBS = 20;
+
+    @Test
+    void jobs_withEventsBetweenTheirChunks_breakNoProperty() throws SQLException {
+        BusyDatabaseOracleIT.runJobs(ServerKind.MYSQL, JOBS);
+    }
+}

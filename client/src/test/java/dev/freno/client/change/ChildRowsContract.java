@@ -152,7 +152,8 @@ interface ChildRowsContract {
                         + " FOREIGN KEY (maker) REFERENCES makers (id), FOREIGN KEY (seller) REFERENCES makers (id))",
                 "CREATE TABLE repairs (part INT, FOREIGN KEY (part) REFERENCES parts (serial))",
                 "INSERT INTO makers VALUES (1), (2), (3)",
-                "INSERT INTO parts SELECT NULLIF(n % 2, 0) * n, CASE WHEN n <= 600 THEN 1 WHEN n <= 610 THEN 2 ELSE 3 END,"
+                "INSERT INTO parts SELECT NULLIF(n % 2, 0) * n,"
+                        + " CASE WHEN n <= 600 THEN 1 WHEN n <= 610 THEN 2 ELSE 3 END,"
                         + " CASE WHEN n <= 620 THEN 2 END FROM numbers",
                 "INSERT INTO repairs SELECT serial FROM parts WHERE serial IS NOT NULL");
 

@@ -21,7 +21,8 @@ interface KeylessTableContract {
     default void keyless_whenAUniqueKeyIsNotNull_updatesEachRowOnceAlongThatKey() throws SQLException {
         BusyDatabase db = database();
         db.sql(
-                "CREATE TABLE links (a INT, b INT NOT NULL, c VARCHAR(9) NOT NULL, hits INT, UNIQUE (a), UNIQUE (b, c))",
+                "CREATE TABLE links (a INT, b INT NOT NULL, c VARCHAR(9) NOT NULL, hits INT,"
+                        + " UNIQUE (a), UNIQUE (b, c))",
                 "INSERT INTO links SELECT NULLIF(n % 2, 0) * n, n % 7, CONCAT('c', n), 0 FROM numbers");
         Task task = new Task.Update("links", "hits = hits + 1", "true");
 

@@ -7,18 +7,19 @@ import dev.freno.core.rules.Throttle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * May this app write to this store now? The four check routes are the combinations of two properties: whether the
- * request brings a threshold of its own (a read check), and whether a store that is not configured is fine.
+ * A check: the request of an app for permission to write to a store now. The four check routes differ in two
+ * properties: whether the request brings its own threshold (a read check), and whether an unconfigured store is
+ * allowed.
  *
- * @param app the asking app; empty means none was named, which is always refused
- * @param foldedApp its name as rules are looked up by, made once for all checks that are the same
- * @param askedName the store's name as the client gave it. It differs from {@code storeName} if the fallback store answers; rules for
- *     either name apply
- * @param isRead whether the app wants to read
- * @param threshold replaces the threshold of the store's first metric, finite and 0 or more. Null for a write check, and for a read check of a
- *     store that the requested one requires
- * @param allowsUnknownStore whether a store that is not configured answers "write"
- * @param lowPriority whether this request stands back while normal ones are refused
+ * @param app the name of the app; a check with an empty name is always refused
+ * @param foldedApp the app's name as normalized by {@link AppName#folded} for rule lookups, computed once per request
+ * @param askedName the store name that the client sent. It differs from {@code storeName} if the fallback store
+ *     answers; rules for either name apply
+ * @param isRead whether this is a read check
+ * @param threshold replaces the threshold of the store's first metric; finite and 0 or more. Null for a write check,
+ *     and for the read check of a required store
+ * @param allowsUnknownStore whether the check is allowed if the store is not configured
+ * @param lowPriority whether the check is refused while the store is refusing checks of normal priority
  */
 public record CheckRequest(
         String app,
@@ -33,9 +34,12 @@ public record CheckRequest(
         Origin origin) {
 
     public enum Origin {
-        /** An app, over the network. */
+        /** The check was sent by an app over the network. */
         CLIENT,
-        /** freno itself. Internal checks look at the store alone: no rule, mark or share domain stops them. */
+        /**
+         * The check was made by freno itself. Only the store's metrics decide an internal check: throttle rules,
+         * priorities and the share domain do not apply.
+         */
         INTERNAL
     }
 
@@ -70,8 +74,8 @@ public record CheckRequest(
         return new CheckRequest(app, storeType, storeName, null, false, false, Origin.CLIENT);
     }
 
-    /** The same question about another store of this kind, by that one's own thresholds. */
-    public CheckRequest about(String otherStore) {
+    /** Returns a copy of this check for another store of the same type, to be judged by that store's own thresholds. */
+    public CheckRequest forStore(String otherStore) {
         return new CheckRequest(
                 app,
                 foldedApp,
@@ -85,7 +89,9 @@ public record CheckRequest(
                 origin);
     }
 
-    /** The same question, answered by the fallback store. Rules for the name that was asked for still apply. */
+    /**
+     * Returns a copy of this check for the fallback store. Rules for the store name that the client sent still apply.
+     */
     public CheckRequest answeredBy(String fallback) {
         return new CheckRequest(
                 app,
@@ -100,12 +106,15 @@ public record CheckRequest(
                 origin);
     }
 
-    /** The throttle in force for this check: of the app, else of what it is a part of, else of {@code all}. Null for none. */
+    /**
+     * Returns the active throttle for this check: the app's own, or else that of a parent such as {@code batch} for
+     * {@code batch:archive}, or else that of {@code all}. Returns null if there is none.
+     */
     public @Nullable Throttle throttle(Rules rules, long nowMillis) {
         return rules.match(foldedApp, storeName, askedName, nowMillis);
     }
 
-    /** The exemption in force for the app and the store, null for none. */
+    /** Returns the active exemption for this check's app and store, or null if there is none. */
     public @Nullable Exemption exemption(Rules rules, long nowMillis) {
         return rules.exemption(foldedApp, storeName, askedName, nowMillis);
     }

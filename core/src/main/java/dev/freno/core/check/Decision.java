@@ -20,22 +20,23 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides checks. The steps and their order are those of the HTTP contract ({@code docs/http.md}): who may answer, what
- * is asked, the app's rules, the store's metrics, the share domain, the stores that it requires.
+ * Decides whether a check is allowed. The steps follow the order of the HTTP contract ({@code docs/http.md}): this node
+ * must be the leader, the request must be valid, and then the app's rules, the store's metrics, the share domain and
+ * the required stores are evaluated.
  */
 public final class Decision {
-    /** Up to this load, jobs write as fast as they can. */
+    /** Up to this load (a metric's value divided by its threshold), jobs write at full speed. */
     private static final double FULL_SPEED = 0.5;
 
-    /** For how long the refusal of a normal check holds low-priority ones back. */
+    /** How long low-priority checks are refused after a store has refused a check of normal priority. */
     public static final long LOW_PRIORITY_MARK_NANOS = 1_000_000_000L;
 
     private Decision() {}
 
     /**
-     * Answers one request.
+     * Decides one check from the given snapshot of rules and metrics.
      *
-     * @param chance asked at most once, and only where a rule refuses a part of the checks
+     * @param chance drawn from at most once, and only if a throttle rule has a ratio between 0 and 1
      */
     public static Verdict decide(CheckRequest request, Evidence evidence, RandomGenerator chance) {
         if (!evidence.leading()) {
@@ -51,11 +52,14 @@ public final class Decision {
         if (store == null || store.spec().policy().required().isEmpty()) {
             return decideAlone(request, evidence, chance);
         }
-        return decideAll(request, evidence, oneDraw(chance), new HashMap<>());
+        return decideWithRequiredStores(request, evidence, drawOnce(chance), new HashMap<>());
     }
 
-    /** Rules for several stores see the same number: else each further one would refuse a share of what the others let through. */
-    private static RandomGenerator oneDraw(RandomGenerator chance) {
+    /**
+     * Returns a generator that repeats its first random number. The throttle rules of all required stores must see the
+     * same number, or each store would refuse a further share of the checks that the others let through.
+     */
+    private static RandomGenerator drawOnce(RandomGenerator chance) {
         return new RandomGenerator() {
             private double drawn = Double.NaN;
 
@@ -74,7 +78,7 @@ public final class Decision {
         };
     }
 
-    /** Without a look at the stores that the requested one requires. */
+    /** Decides a check by the app's rules and the store's own metrics, ignoring the stores that it requires. */
     private static Verdict decideAlone(CheckRequest request, Evidence evidence, RandomGenerator chance) {
         Verdict refusal = request.origin() == Origin.INTERNAL ? null : refuseApp(request, evidence, chance);
         if (refusal != null) {
@@ -87,11 +91,12 @@ public final class Decision {
     }
 
     /**
-     * With those that it requires, each of which is asked the same as if the app wrote there, too.
+     * Decides a check of a store and of all stores that it requires, as if the app wrote to each of them.
      *
-     * @param decided the required stores that have been decided; one that several others require is decided once
+     * @param decided the verdicts of required stores so far, so that a store that several others require is decided
+     *     once
      */
-    private static Verdict decideAll(
+    private static Verdict decideWithRequiredStores(
             CheckRequest request, Evidence evidence, RandomGenerator chance, Map<StoreKey, Verdict> decided) {
         Verdict own = decideAlone(request, evidence, chance);
         StoreState store = evidence.store();
@@ -108,12 +113,13 @@ public final class Decision {
         for (StoreKey key : store.spec().policy().required()) {
             Verdict verdict = decided.get(key);
             if (verdict == null) {
-                // Two configurations may be served for a moment, which require each other.
-                decided.put(key, unavailable());
-                Evidence.Other other = evidence.others().get(key);
+                // Guards against a cycle: during a reload, an old and a new store can briefly require each other.
+                decided.put(key, unavailableVerdict());
+                Evidence.RequiredStore other = evidence.others().get(key);
                 verdict = other == null
-                        ? unavailable()
-                        : decideAll(request.about(key.name()), evidence.of(other), chance, decided);
+                        ? unavailableVerdict()
+                        : decideWithRequiredStores(
+                                request.forStore(key.name()), evidence.forStore(other), chance, decided);
                 decided.put(key, verdict);
             }
             Verdict.Dependency dependency = new Verdict.Dependency(key, verdict);
@@ -122,27 +128,29 @@ public final class Decision {
                 blocker = dependency;
             }
         }
-        Verdict.Measured all = measured.requiring(new Verdict.Required(List.copyOf(required), blocker));
+        Verdict.Measured all = measured.withRequired(new Verdict.Required(List.copyOf(required), blocker));
         return own instanceof Verdict.Exempt exempt && blocker == null ? new Verdict.Exempt(exempt.rule(), all) : all;
     }
 
-    /** Of a required store that is not served yet, as for a moment after a reload. */
-    private static Verdict unavailable() {
+    /** Returns the refusal for a required store that is not being served yet, as happens briefly after a reload. */
+    private static Verdict unavailableVerdict() {
         Finding none = new Finding(MetricSpec.DEFAULT_NAME, Reason.NOT_COLLECTED_YET, 0, 0, null, Finding.NO_AGE, null);
         return new Verdict.Measured(none.reason(), none, List.of(none));
     }
 
     /**
-     * Whether a verdict holds low-priority checks of the store back for {@link #LOW_PRIORITY_MARK_NANOS}: a normal
-     * write check by an app found a threshold exceeded, or about to be. One that is exempt does so as well: the store is behind.
+     * Returns whether this verdict makes the store refuse low-priority checks for {@link #LOW_PRIORITY_MARK_NANOS}.
+     * That happens when an app's write check of normal priority finds a threshold exceeded, or about to be exceeded,
+     * even if the app is exempt.
      */
     public static boolean marksLowPriority(CheckRequest request, Verdict verdict) {
         return verdict.isBehind() && request.origin() == Origin.CLIENT && !request.isRead() && !request.lowPriority();
     }
 
     /**
-     * Whether the same check may be allowed a little later, without another draw. Not where it asks for what is not there, nor
-     * where a rule that refuses a share of the checks has drawn this one: who draws again voids the share.
+     * Returns whether a refused check may be held open and decided again later. Waiting is pointless for an unknown
+     * store. It is also ruled out after a throttle with a ratio below 1, because repeated random draws would let almost
+     * every check through.
      */
     public static boolean isWorthWaiting(Verdict verdict) {
         return switch (verdict) {
@@ -169,7 +177,10 @@ public final class Decision {
                 : null;
     }
 
-    /** The exemption in force for a write check by an app, null for none. To read stale data is no app exempt: they stay stale. */
+    /**
+     * Returns the active exemption for an app's write check, or null. Read checks are never exempt, because an
+     * exemption does not make stale data fresh.
+     */
     private static @Nullable Exemption exemption(CheckRequest request, Evidence evidence) {
         return request.origin() == Origin.INTERNAL || request.isRead() || AppName.isInternal(request.foldedApp())
                 ? null
@@ -186,7 +197,7 @@ public final class Decision {
     }
 
     private static Verdict decideByMetrics(CheckRequest request, StoreState store, Evidence evidence) {
-        List<Finding> findings = find(request, store, evidence.now().nanos());
+        List<Finding> findings = evaluate(request, store, evidence.now().nanos());
         List<MetricSpec> metrics = store.spec().metrics();
         Finding found = decisive(findings, metrics, request.threshold() != null);
         Finding decisive = found == null ? findings.getFirst().onlyWatched() : found;
@@ -200,7 +211,7 @@ public final class Decision {
         Reason reason = refusedElsewhere ? Reason.SHARE_DOMAIN : decisive.reason();
         Finding lag = findings.size() == 1 ? decisive : findLag(findings, metrics, decisive);
         Verdict.Measured measured = new Verdict.Measured(reason, decisive, lag, findings, null);
-        // A store that recovers is less behind than one that an exempt app may already write to.
+        // An exemption also applies to a recovering store, which lags less than a store above its threshold.
         Exemption rule = refusedElsewhere || measured.isBehind() || measured.reason() == Reason.RECOVERING
                 ? exemption(request, evidence)
                 : null;
@@ -231,25 +242,25 @@ public final class Decision {
         return lag.reason().hasValue() ? lag : fallback;
     }
 
-    /** Whether a metric is the lag of standbys that freno watches through their primary. */
+    /** Returns whether a metric is the lag of standbys that freno watches through their primary. */
     private static boolean isStandbyLag(MetricSpec metric) {
         return metric.isAge() && metric.ask() == MetricSpec.Ask.FOLLOWERS;
     }
 
-    private static List<Finding> find(CheckRequest request, StoreState store, long nowNanos) {
+    private static List<Finding> evaluate(CheckRequest request, StoreState store, long nowNanos) {
         List<MetricSpec> metrics = store.spec().metrics();
         Double own = request.threshold();
         MetricSpec first = metrics.getFirst();
         Aggregate aggregate = store.aggregates().getFirst();
-        Finding found = find(
+        Finding found = evaluate(
                 first,
                 own == null ? first.threshold() : own,
                 first.foresight() && !request.isRead(),
                 aggregate,
                 nowNanos);
-        // Recovery spares a store writes that would set it back: reads do not.
+        // The recovery period holds back only writes, because reads add no lag.
         if (store.recovering() && !request.isRead() && found.reason() == Reason.OK) {
-            found = found.because(Reason.RECOVERING);
+            found = found.withReason(Reason.RECOVERING);
         }
         if (metrics.size() == 1) {
             return List.of(found);
@@ -259,7 +270,7 @@ public final class Decision {
         for (int i = 1; i < metrics.size(); i++) {
             MetricSpec metric = metrics.get(i);
             // The threshold of a read check limits the lag of all replicas, wherever that lag is measured.
-            findings.add(find(
+            findings.add(evaluate(
                     metric,
                     own != null && isStandbyLag(metric) ? own : metric.threshold(),
                     metric.foresight(),
@@ -269,10 +280,11 @@ public final class Decision {
         return List.copyOf(findings);
     }
 
-    private static Finding find(
+    private static Finding evaluate(
             MetricSpec metric, double threshold, boolean foresight, Aggregate aggregate, long nowNanos) {
         return switch (aggregate) {
-            case Aggregate.Collected collected -> judge(metric, threshold, foresight, collected, nowNanos);
+            case Aggregate.Collected collected ->
+                compareWithThreshold(metric, threshold, foresight, collected, nowNanos);
             case Aggregate.Failed failed -> {
                 Failure failure = failed.failure();
                 Reason reason = failure.kind() == FailureKind.STALE ? Reason.STALE : Reason.PROBE_FAILED;
@@ -285,20 +297,20 @@ public final class Decision {
                         age(failure.atNanos(), nowNanos),
                         failure.kind());
             }
-            case Aggregate.NotCollected none -> without(Reason.NOT_COLLECTED_YET, metric, threshold);
-            case Aggregate.NoHosts none -> without(Reason.NO_HOSTS, metric, threshold);
+            case Aggregate.NotCollected none -> findingWithoutValue(Reason.NOT_COLLECTED_YET, metric, threshold);
+            case Aggregate.NoHosts none -> findingWithoutValue(Reason.NO_HOSTS, metric, threshold);
         };
     }
 
-    private static Finding without(Reason reason, MetricSpec metric, double threshold) {
+    private static Finding findingWithoutValue(Reason reason, MetricSpec metric, double threshold) {
         return new Finding(metric.name(), reason, 0, threshold, null, Finding.NO_AGE, null);
     }
 
     /**
-     * Holds a value against the threshold. A lag that was within it when it was read may have passed it since: nobody can tell
-     * once that is longer ago than what was left.
+     * Compares a metric's value with the threshold. A lag can have grown by the time since it was measured, so it also
+     * counts as exceeded if the measured lag plus the age of the reading is above the threshold.
      */
-    private static Finding judge(
+    private static Finding compareWithThreshold(
             MetricSpec metric, double threshold, boolean foresight, Aggregate.Collected collected, long nowNanos) {
         double load = load(collected, threshold);
         Trend oldest = collected.oldest();
@@ -331,7 +343,7 @@ public final class Decision {
         return new Finding(metric.name(), reason, value, threshold, host, age(atNanos, nowNanos), failure, load, pace);
     }
 
-    /** That of the worst value, or of a lesser one that grows. */
+    /** Returns the load of the host with the highest value, or of a host with growing lag if that load is higher. */
     private static double load(Aggregate.Collected collected, double threshold) {
         double load = Finding.load(collected.value(), threshold);
         Trend rising = collected.rising();
@@ -340,15 +352,18 @@ public final class Decision {
                 : Math.max(load, Finding.load(rising.latest().value(), threshold) + rising.growth());
     }
 
-    /** A reading may have come in after the check began; it is then as new as can be. */
+    /** Returns the age of a reading, or 0 if the reading was taken after the check began. */
     private static long age(long atNanos, long nowNanos) {
         return Math.max(0, nowNanos - atNanos);
     }
 
     /**
-     * Of the metrics that are not only watched, the finding that comes first in {@link #rank}; among equals, the worst relative to its
-     * threshold, and of failures one of a server that is down: without the primary, metrics of its replicas fail as well. Null where all are
-     * watched. Who asks with a threshold wants to know whether the first metric keeps it.
+     * Selects the finding that decides the check: the first by {@link #rank}, and among equals the one with the highest
+     * load. Among failures, a server that is down is preferred, because a dead primary makes the metrics of its
+     * replicas fail too.
+     *
+     * <p>Watch-only metrics are left out, except for the first metric if the check brings its own threshold. Returns
+     * null if no metric remains.
      */
     private static @Nullable Finding decisive(List<Finding> findings, List<MetricSpec> metrics, boolean hasThreshold) {
         Finding decisive = null;
@@ -370,13 +385,19 @@ public final class Decision {
         return decisive;
     }
 
-    /** Whether the host of a finding is down for sure. A replica has no answer in time, too, if only its primary is silent. */
+    /**
+     * Returns whether the host of a finding is certainly down. A timeout proves that only for the primary, because the
+     * lag probe of a replica also times out if just its primary is unreachable.
+     */
     private static boolean isDown(Finding finding, MetricSpec metric) {
         return finding.failure() == FailureKind.CONNECT
                 || (finding.failure() == FailureKind.TIMEOUT && metric.ask().isPrimary());
     }
 
-    /** The order in which the contract looks at a store: what is not known comes before what is too high. */
+    /**
+     * Returns the precedence of a reason in the HTTP contract, lowest first: a missing value is reported before an
+     * exceeded threshold.
+     */
     private static int rank(Reason reason) {
         return switch (reason) {
             case NOT_COLLECTED_YET -> 0;

@@ -7,14 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a decision may look at, taken at one instant.
+ * A snapshot of everything that the decision of a check depends on.
  *
- * @param leading whether this node may answer for its group
- * @param storeTypeKnown whether any store of the requested type can exist
- * @param store the requested store, null if it is not configured
- * @param lowPriorityMarked whether a normal check of that store was refused just now
- * @param shareDomainHealthy whether the other leaders of the share domain find this store healthy; true without one
- * @param others the stores that the requested one requires, and those that they require; one that is not served is missing
+ * @param leading whether this node is the leader of its group, and so may decide checks
+ * @param storeTypeKnown whether freno supports the requested store type
+ * @param store the state of the requested store; null if it is not configured
+ * @param lowPriorityMarked whether the store has recently refused a check of normal priority
+ * @param shareDomainHealthy whether the other leaders of the share domain report this store as healthy; true without a
+ *     share domain
+ * @param others the stores that the requested store requires, directly or indirectly; a store that is not being served
+ *     is missing
  */
 public record Evidence(
         boolean leading,
@@ -24,11 +26,11 @@ public record Evidence(
         boolean shareDomainHealthy,
         Rules rules,
         Moment now,
-        Map<StoreKey, Other> others) {
-    /** What counts of a store that another one requires; the same as of the requested one. */
-    public record Other(StoreState store, boolean lowPriorityMarked, boolean shareDomainHealthy) {}
+        Map<StoreKey, RequiredStore> others) {
+    /** The state of a store that must also be healthy for a check of the requested store to pass. */
+    public record RequiredStore(StoreState store, boolean lowPriorityMarked, boolean shareDomainHealthy) {}
 
-    /** Of a store that requires no other. */
+    /** Creates the snapshot for a store that requires no other store. */
     public Evidence(
             boolean leading,
             boolean storeTypeKnown,
@@ -40,8 +42,8 @@ public record Evidence(
         this(leading, storeTypeKnown, store, lowPriorityMarked, shareDomainHealthy, rules, now, Map.of());
     }
 
-    /** The same instant, for a check of another store. */
-    Evidence of(Other other) {
+    /** Returns this snapshot with a required store in place of the requested store. */
+    Evidence forStore(RequiredStore other) {
         return new Evidence(
                 leading,
                 storeTypeKnown,

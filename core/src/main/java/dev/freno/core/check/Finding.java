@@ -5,18 +5,20 @@ import dev.freno.core.store.InstanceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a check found of one metric.
+ * The result of comparing one metric with its threshold during a check.
  *
- * @param reason {@code OK}, {@code THRESHOLD_EXCEEDED}, {@code THRESHOLD_AHEAD}, {@code NOT_COLLECTED_YET}, {@code STALE},
- *     {@code NO_HOSTS}, {@code PROBE_FAILED}, or, of a store's first metric, {@code RECOVERING}
- * @param value the value found, finite, 0 or more; 0 where there is none
- * @param threshold the threshold it was held against
- * @param host the host behind the value or the failure, null where there is none
- * @param ageNanos the age of the value or of the failed attempt, {@link #NO_AGE} where there is neither
- * @param failure the kind of failure, null where there is none
- * @param load how near the metric is to its threshold: 0 is idle, above 1 is refused or about to be. It is the value as a
- *     multiple of the threshold, which makes metrics of different units comparable, plus what a lag gains each second
- * @param pace the load that a job is told, which writes the more slowly the higher it is: less where that would help nobody
+ * @param reason {@code OK}, {@code THRESHOLD_EXCEEDED}, {@code THRESHOLD_AHEAD}, {@code NOT_COLLECTED_YET},
+ *     {@code STALE}, {@code NO_HOSTS}, {@code PROBE_FAILED}, {@code READ_ONLY}, or, for a store's first metric,
+ *     {@code RECOVERING}
+ * @param value the metric's value, finite and 0 or more; 0 if there is no value
+ * @param threshold the threshold that the value was compared with
+ * @param host the host that reported the value or failed; null if there is none
+ * @param ageNanos the age of the value or of the failed probe; {@link #NO_AGE} if there is neither
+ * @param failure the kind of failure; null if nothing failed
+ * @param load the value divided by the threshold, plus the seconds that a growing lag gains per second. It makes
+ *     metrics of different units comparable: 0 is idle, and above 1 the threshold is exceeded or about to be
+ * @param pace the load that is reported to jobs, which slow down as it rises. It is lower than {@code load} if slower
+ *     writes would not help, as with disk space below its limit
  */
 public record Finding(
         String metric,
@@ -28,15 +30,15 @@ public record Finding(
         @Nullable FailureKind failure,
         double load,
         double pace) {
-    /** The most that is told of a load: a threshold of 0 is exceeded infinitely. */
+    /** The highest load that is reported. Without a cap, a threshold of 0 would give an infinite load. */
     private static final double MAX_LOAD = 1000;
 
     private static final double THOUSAND = 1000;
 
-    /** No value and no attempt to tell an age of. */
+    /** The age of a finding that has neither a value nor a failed probe. */
     public static final long NO_AGE = -1;
 
-    /** Of one that jobs slow down for. */
+    /** Creates a finding whose load is reported to jobs unchanged. */
     public Finding(
             String metric,
             Reason reason,
@@ -49,7 +51,7 @@ public record Finding(
         this(metric, reason, value, threshold, host, ageNanos, failure, load, load);
     }
 
-    /** Of a value that is not known to grow. */
+    /** Creates a finding for a value that is not known to be growing. */
     public Finding(
             String metric,
             Reason reason,
@@ -61,12 +63,12 @@ public record Finding(
         this(metric, reason, value, threshold, host, ageNanos, failure, load(value, threshold));
     }
 
-    /** A value as a multiple of a threshold; 0/0 is 0. */
+    /** Returns the value divided by the threshold, with 0/0 defined as 0. */
     static double load(double value, double threshold) {
         return value == 0 ? 0 : value / threshold;
     }
 
-    /** The load as it is told: in thousandths, rounded up, since above 1 means something. */
+    /** Returns the load rounded up to thousandths, so that a load just above 1 is never reported as 1. */
     public double shownLoad() {
         return shown(load);
     }
@@ -76,25 +78,23 @@ public record Finding(
     }
 
     /**
-     * What a lag that grows as this one does comes to, even if nothing more is written: infinite where it grows as fast as the
-     * clock.
+     * Predicts the peak of a growing lag if all writes stopped now. The peak is infinite if the lag grows by one second
+     * per second.
      */
     public double reaches() {
         double growth = Math.clamp(load - load(value, threshold), 0, 1);
         return value / (1 - growth);
     }
 
-    /** The same value, which counts otherwise. */
-    Finding because(Reason other) {
+    Finding withReason(Reason other) {
         return new Finding(metric, other, value, threshold, host, ageNanos, failure, load, pace);
     }
 
-    /** The same value, which refuses no writes, however high it is. */
+    /** Returns this finding for a watch-only metric: the value is kept, but it never refuses a write. */
     Finding onlyWatched() {
         return new Finding(metric, Reason.OK, value, threshold, host, ageNanos, failure, 0, 0);
     }
 
-    /** The same, found of a value of another age. */
     public Finding withAge(long otherNanos) {
         return new Finding(metric, reason, value, threshold, host, otherNanos, failure, load, pace);
     }

@@ -1,6 +1,6 @@
 package dev.freno.core.check;
 
-/** Why a check was answered as it was. The names are part of the HTTP contract. */
+/** Why a check was allowed or refused. The names are part of the HTTP contract. */
 public enum Reason {
     OK,
     THRESHOLD_EXCEEDED,
@@ -14,16 +14,16 @@ public enum Reason {
     SHARE_DOMAIN,
     NO_LEADER,
     NO_APP,
-    /** A lag that grows would pass the threshold even if writing stopped; only where foresight is wanted. */
+    /** The lag is growing, and would exceed the threshold even if writes stopped now. Needs foresight to be enabled. */
     THRESHOLD_AHEAD,
-    /** The store is behind, and an operator lets this app write all the same. */
+    /** The store would refuse the check, but an operator has exempted this app. */
     EXEMPT,
-    /** The primary takes no writes: a job that tried would fail. */
+    /** The primary is read-only, so a job's write would fail. */
     READ_ONLY,
-    /** The store has refused writes, and has not been good for long enough since. */
+    /** The store has refused writes, and has not yet been healthy for the configured recovery period. */
     RECOVERING;
 
-    /** Whether it follows from a value, and not from the lack of one. */
+    /** Returns whether this reason is based on a measured value, rather than on a missing one. */
     public boolean hasValue() {
         return this == OK || this == THRESHOLD_EXCEEDED || this == THRESHOLD_AHEAD || this == RECOVERING;
     }

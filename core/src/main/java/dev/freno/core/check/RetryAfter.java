@@ -1,11 +1,11 @@
 package dev.freno.core.check;
 
 /**
- * When a client that was refused had best ask again. It waits for as long as the store has been refusing: so it comes late by at
- * most as much again as the trouble has lasted, and a long trouble is not asked about all the time.
+ * Computes how long a refused client should wait before its next check. The delay equals the time for which the store
+ * has been refusing, so a short spike delays a job little, and a long outage causes few checks.
  */
 public final class RetryAfter {
-    /** Also where only a person can change the answer, who may do so at any time. */
+    /** The longest retry delay. It is also used if only an operator can change the answer, as for an unknown store. */
     public static final int LONGEST_SECONDS = 60;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -14,19 +14,19 @@ public final class RetryAfter {
     private RetryAfter() {}
 
     /**
-     * Whole seconds, 1 to {@link #LONGEST_SECONDS}; 0 for an exempt app, which may write.
+     * Returns the retry delay in whole seconds, from 1 to {@link #LONGEST_SECONDS}, or 0 for an exempt app.
      *
-     * @param refusal a verdict that does not allow
-     * @param refusedNanos for how long the store has refused by its own thresholds; 0 where it does not
-     * @param nowMillis the wall clock, by which rules end
+     * @param refusal the verdict that refused the check
+     * @param refusedNanos how long the store has been refusing by its own thresholds; 0 if it is not refusing
+     * @param nowMillis the wall-clock time, which is compared with the expiry of a throttle
      */
     public static int seconds(Verdict refusal, long refusedNanos, long nowMillis) {
         return switch (refusal) {
-            case Verdict.Measured measured -> within(refusedNanos / NANOS_PER_SECOND);
-            case Verdict.LowPriorityDenied denied -> within(refusedNanos / NANOS_PER_SECOND);
+            case Verdict.Measured measured -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
+            case Verdict.LowPriorityDenied denied -> clampSeconds(refusedNanos / NANOS_PER_SECOND);
             case Verdict.AppDenied denied when denied.rule().ratio() < 1 -> 1;
             case Verdict.AppDenied denied ->
-                within(Math.ceilDiv(denied.rule().expiry().epochMillis() - nowMillis, MILLIS_PER_SECOND));
+                clampSeconds(Math.ceilDiv(denied.rule().expiry().epochMillis() - nowMillis, MILLIS_PER_SECOND));
             case Verdict.UnknownStore unknown -> LONGEST_SECONDS;
             case Verdict.NoApp none -> LONGEST_SECONDS;
             case Verdict.NoLeader none -> 1;
@@ -34,7 +34,7 @@ public final class RetryAfter {
         };
     }
 
-    private static int within(long seconds) {
+    private static int clampSeconds(long seconds) {
         return Math.clamp(seconds, 1, LONGEST_SECONDS);
     }
 }

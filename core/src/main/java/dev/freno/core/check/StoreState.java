@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store as of the last change of any of its readings.
+ * An immutable snapshot of a store's aggregated metrics, as of the latest change of any reading.
  *
- * @param aggregates one for each of the store's metrics, in their order
- * @param readOnlyPrimary the primary, if it takes no writes at present; null where it does, or where nobody looks at it
- * @param recovering whether it has refused writes, and has not been good for long enough since
+ * @param aggregates one aggregate for each of the store's metrics, in the configured order
+ * @param readOnlyPrimary the primary if it is read-only; null if it is writable or is not monitored
+ * @param recovering whether the store has refused writes, and has not yet been healthy for its recovery period
  */
 public record StoreState(
         StoreSpec spec,
@@ -23,7 +23,7 @@ public record StoreState(
         this(spec, aggregates, readOnlyPrimary, false);
     }
 
-    /** A store whose primary takes writes, as far as is known. */
+    /** Creates the state of a store whose primary is not known to be read-only. */
     public StoreState(StoreSpec spec, List<Aggregate> aggregates) {
         this(spec, aggregates, null);
     }
@@ -37,8 +37,8 @@ public record StoreState(
     }
 
     /**
-     * The first instant at which one of the lags that are within their thresholds may have passed it since; {@link Long#MAX_VALUE}
-     * where there is none.
+     * Returns the earliest time at which a lag that is now within its threshold could have exceeded it, assuming that
+     * the replica has applied nothing since its probe. Returns {@link Long#MAX_VALUE} if there is no such lag.
      */
     public long unprovenAtNanos() {
         long first = Long.MAX_VALUE;
@@ -55,10 +55,11 @@ public record StoreState(
     }
 
     /**
-     * Whether the clock alone proves that each metric that can refuse a check is still within its threshold. It proves nothing of a host
-     * whose value may jump, however many others have a lag that cannot.
+     * Returns whether the last readings prove, without a new probe, that every metric that can refuse a check is still
+     * within its threshold. That is possible only for lags that cannot grow faster than the clock: one host whose value
+     * may jump makes the result false.
      *
-     * @param threshold replaces that of the first metric; null for a write check
+     * @param threshold replaces the threshold of the first metric; null for a write check
      */
     public boolean isProven(@Nullable Double threshold, long nowNanos) {
         for (int i = 0; i < aggregates.size(); i++) {
@@ -84,7 +85,7 @@ public record StoreState(
         return latest == recovering ? this : new StoreState(spec, aggregates, readOnlyPrimary, latest);
     }
 
-    /** A store of which nothing is known yet. */
+    /** Returns the state of a store that has no readings yet. */
     public static StoreState notCollected(StoreSpec spec) {
         return new StoreState(
                 spec,

@@ -10,41 +10,42 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Verdict {
     Reason reason();
 
-    /** Whether this means "write". Nothing else does. */
+    /** Returns whether the app may go ahead. Callers must use this method instead of interpreting the reason. */
     default boolean allows() {
         return reason() == Reason.OK;
     }
 
-    /** Whether the store itself exceeds a threshold, or is about to: also where the app may write all the same. */
+    /** Returns whether the store exceeds a threshold or is about to, even if the app is exempt. */
     default boolean isBehind() {
         return false;
     }
 
-    /** What was answered about the stores that this one requires, in their order. */
+    /** Returns the verdicts of the stores that the checked store requires, in the configured order. */
     default List<Dependency> dependencies() {
         return List.of();
     }
 
-    /** What a check of a required store is answered. */
+    /** The verdict of one store that the checked store requires. */
     record Dependency(StoreKey store, Verdict verdict) {}
 
     /**
-     * All required stores.
+     * The verdicts of all stores that the checked store requires.
      *
-     * @param blocker the first that refuses, if the store itself does not; null else
+     * @param blocker the first required store that refuses; null if none refuses, or if the checked store itself
+     *     refuses
      */
     record Required(List<Dependency> stores, @Nullable Dependency blocker) {}
 
     /**
-     * An answer that comes from the store's metrics.
+     * A verdict that is based on the store's metrics.
      *
-     * @param reason that of the decisive finding; {@code SHARE_DOMAIN} where the store is fine here, and another leader of
-     *     the share domain finds it unhealthy; that of a required store where only such a one refuses
+     * @param reason the reason of the decisive finding; {@code SHARE_DOMAIN} if the store is healthy here but another
+     *     leader of the share domain reports it as unhealthy; the reason of a required store if only that store refuses
      * @param decisive the finding that decided: the first that fails, or the worst relative to its threshold
      * @param lag the finding that an answer with status 200 reports as its value: the replication lag, because clients
      *     of the original freno read that value as seconds. The decisive finding if the store's lag has no value
-     * @param findings one for each metric of the store, in their order
-     * @param required what the stores that it requires were found to be; null where it requires none
+     * @param findings one finding for each metric of the store, in the configured order
+     * @param required the verdicts of the required stores; null if the store requires none
      */
     record Measured(
             Reason reason,
@@ -52,20 +53,21 @@ public sealed interface Verdict {
             Finding lag,
             List<Finding> findings,
             @Nullable Required required) implements Verdict {
-        /** Of a store that requires no other. */
+        /** Creates the verdict of a store that requires no other store. */
         public Measured(Reason reason, Finding decisive, List<Finding> findings) {
             this(reason, decisive, decisive, findings, null);
         }
 
-        /** Returns the same verdict without those of the required stores. */
+        /** Returns a copy of this verdict without the verdicts of the required stores. */
         public Measured withoutDependencies() {
             return new Measured(reason, decisive, lag, findings, null);
         }
 
-        /** The same, but that others count as well. */
-        Measured requiring(Required others) {
-            Dependency refuses = others.blocker();
-            return new Measured(refuses == null ? reason : refuses.verdict().reason(), decisive, lag, findings, others);
+        /** Adds the verdicts of the required stores. If one of those stores blocks the check, its reason is used. */
+        Measured withRequired(Required others) {
+            Dependency blocking = others.blocker();
+            return new Measured(
+                    blocking == null ? reason : blocking.verdict().reason(), decisive, lag, findings, others);
         }
 
         @Override
@@ -78,21 +80,24 @@ public sealed interface Verdict {
             return required == null ? List.of() : required.stores();
         }
 
-        /** The store that refuses by itself, where it is not the requested one; null else. */
+        /**
+         * Follows the chain of required stores to the store that caused the refusal. Returns null if no required store
+         * blocks the check.
+         */
         public @Nullable Dependency blocker() {
             Dependency first = required == null ? null : required.blocker();
             Dependency next = first != null && first.verdict() instanceof Measured measured ? measured.blocker() : null;
             return next == null ? first : next;
         }
 
-        /** Whether each of the store's metrics has a value, and thereby a load. */
+        /** Returns whether the decisive metric has a value, so that a load can be reported. */
         public boolean hasLoad() {
             return decisive.reason().hasValue();
         }
 
         /**
-         * How near the store, or one that it requires, is to its thresholds, by the metric that is nearest, of those for which it helps
-         * to write more slowly.
+         * Returns the load that jobs pace themselves by: the highest {@link Finding#pace} among the metrics of this
+         * store and of the stores that it requires.
          */
         public double load() {
             double highest = 0;
@@ -107,10 +112,10 @@ public sealed interface Verdict {
     }
 
     /**
-     * The store is behind, and the app may write all the same.
+     * A verdict that allows an exempt app to write although the store's metrics refuse other apps.
      *
      * @param rule the exemption
-     * @param refusal what would be answered without it
+     * @param refusal the verdict that the app would get without the exemption
      */
     record Exempt(Exemption rule, Measured refusal) implements Verdict {
         @Override
@@ -135,10 +140,9 @@ public sealed interface Verdict {
     }
 
     /**
-     * A rule refuses the app.
+     * A refusal by a throttle rule for the app.
      *
-     * @param rule the rule
-     * @param threshold the threshold that a read check brought, else 0
+     * @param threshold the threshold of a read check; 0 for a write check
      */
     record AppDenied(Throttle rule, double threshold) implements Verdict {
         @Override
@@ -148,9 +152,9 @@ public sealed interface Verdict {
     }
 
     /**
-     * A low-priority check of a store that is refusing normal ones.
+     * The refusal of a low-priority check while the store is refusing checks of normal priority.
      *
-     * @param threshold the threshold that a read check brought, else 0
+     * @param threshold the threshold of a read check; 0 for a write check
      */
     record LowPriorityDenied(double threshold) implements Verdict {
         @Override
@@ -160,14 +164,14 @@ public sealed interface Verdict {
     }
 
     /**
-     * The store, or its type, is not configured.
+     * The verdict for a store that is not configured, or whose type is not supported.
      *
-     * @param threshold the threshold that a read check brought, else 0; 0 where not even the type is known
-     * @param excused whether the request asked for "write" in this case
-     * @param typeKnown whether stores of its type can exist
+     * @param threshold the threshold of a read check; 0 for a write check or an unsupported type
+     * @param excused whether the request asked to be allowed if the store does not exist
+     * @param typeKnown whether freno supports the store's type
      */
     record UnknownStore(double threshold, boolean excused, boolean typeKnown) implements Verdict {
-        /** Of a type that can exist. */
+        /** Creates the verdict for an unconfigured store of a supported type. */
         public UnknownStore(double threshold, boolean excused) {
             this(threshold, excused, true);
         }
@@ -183,7 +187,7 @@ public sealed interface Verdict {
         }
     }
 
-    /** The request names no app. */
+    /** The refusal of a check that names no app. */
     record NoApp() implements Verdict {
         @Override
         public Reason reason() {
@@ -191,7 +195,7 @@ public sealed interface Verdict {
         }
     }
 
-    /** This node may not answer for its group, and knows nobody who may. */
+    /** The refusal of a check because this node is not the leader, and cannot get an answer from a leader. */
     record NoLeader() implements Verdict {
         @Override
         public Reason reason() {

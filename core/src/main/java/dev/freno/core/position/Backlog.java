@@ -4,28 +4,33 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How long a follower will need for what it lacks, by how fast it was lately. A lag tells of what was written before; this is the lag to
- * come of what is written now. One that has just become slow is moments behind, and may lack what takes it ten times as long.
+ * Estimates how long a replica will need to apply its backlog, from its recent apply rate. Lag describes past writes,
+ * while this estimate predicts the lag of a write made now: a replica that has just slowed down may lag by 0.2 s, but
+ * need 2 s to catch up.
  *
- * <p>Confined to one thread, or guarded by its owner.
+ * <p>Not thread-safe: use it from one thread, or under the owner's lock.
  */
 public final class Backlog {
-    /** Whoever lacks less has caught up, and may have been only as fast as there was something to apply. */
+    /**
+     * A replica with a smaller backlog counts as caught up. Its apply rate is then unknown, because it may have been
+     * idle.
+     */
     static final double FEW_BYTES = 1e6;
 
-    private static final long LATELY_NANOS = 500_000_000;
+    private static final long RATE_WINDOW_NANOS = 500_000_000;
     private static final double NANOS = 1e9;
 
-    /** Since the follower was last found to lack more than a few bytes, or lately. */
+    /** The replica's positions in about the last 500 ms. Cleared whenever the replica has caught up. */
     private final List<Sample> samples = new ArrayList<>();
 
     private record Sample(Position applied, long atNanos) {}
 
     /**
-     * The follower has told how far it has come. The result is in seconds, and 0 until its speed is known.
+     * Records the position that a replica has applied, and returns the estimated seconds until it has caught up.
+     * Returns 0 while the apply rate is unknown.
      *
-     * @param missingBytes what it lacked then
-     * @param atNanos later than that of the last call
+     * @param missingBytes the replica's backlog at that time
+     * @param atNanos the time of the probe, later than in the previous call
      */
     public double seconds(Position applied, double missingBytes, long atNanos) {
         double appliedBytes = samples.isEmpty() ? 0 : samples.getFirst().applied.missingBytes(applied);
@@ -34,9 +39,9 @@ public final class Backlog {
             return 0;
         }
         samples.add(new Sample(applied, atNanos));
-        // Those few bytes more say that one which stands still is slow, and the more so the longer it does.
+        // Adding FEW_BYTES avoids a division by zero: the estimate for a stalled replica grows with the stall.
         double seconds = missingBytes * ((atNanos - samples.getFirst().atNanos) / NANOS) / (appliedBytes + FEW_BYTES);
-        while (samples.size() > 1 && atNanos - samples.get(1).atNanos >= LATELY_NANOS) {
+        while (samples.size() > 1 && atNanos - samples.get(1).atNanos >= RATE_WINDOW_NANOS) {
             samples.removeFirst();
         }
         return seconds;

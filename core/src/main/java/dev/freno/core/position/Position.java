@@ -5,67 +5,71 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a server has come in all that was ever written, for example a set of transactions. The primary's only ever
- * grows.
+ * A replication position, such as a GTID set, binlog coordinates or an LSN. A primary's position only grows.
  *
- * <p>Immutable, with value equality. A position covers one of another kind only if it contains one of that kind, too.
+ * <p>Immutable, with value equality. Positions of different kinds can be compared only if one also carries a position
+ * of the other's kind, as a GTID set can carry binlog coordinates.
  */
 public interface Position {
-    /** Whether a server that is here has everything that one at the other position has. */
+    /** Returns whether this position contains every transaction of the other position. */
     boolean covers(Position other);
 
     /**
-     * Whether that can be told at all. A server that is behind is comparable with its primary; one that was given
-     * another history is not.
+     * Returns whether {@link #covers} is meaningful for these two positions. A lagging replica is comparable with its
+     * primary, but a server with an unrelated history is not.
      */
     default boolean isComparableWith(Position other) {
         return true;
     }
 
-    /** How many bytes a server that is here lacks of what one at the other position has; NaN where nobody can tell. */
+    /** Returns by how many bytes of log this position is behind the other position, or NaN if that is unknown. */
     default double missingBytes(Position other) {
         return Double.NaN;
     }
 
-    /** Whether a server that is here has to get any of what its primary writes between these positions. */
+    /**
+     * Returns whether a replica at this position must receive any of the changes that its primary wrote between the two
+     * given positions.
+     */
     default boolean needs(Position from, Position to) {
         return !from.equals(to);
     }
 
     /**
-     * What the server with this id wrote itself, without what it got from others; all of it if the position does not
-     * show that.
+     * Returns only the transactions that originated on the server with this id, or the whole position if it does not
+     * record origins.
      */
     default Position writtenBy(String server) {
         return this;
     }
 
-    /** Whether a server that is here may have anything that the one with this id wrote. */
+    /** Returns whether this position may contain a transaction that originated on the server with this id. */
     default boolean hasAnyOf(String server) {
         return true;
     }
 
     /**
-     * Whether a server that is here has newer transactions of the one with this id than that one itself, which is at
-     * the other position. For longer than a moment, that is impossible.
+     * Returns whether this position has newer transactions of the given server than that server's own position,
+     * {@code other}. In healthy replication this lasts only a moment, because the two are probed at different times.
      */
     default boolean isAheadOf(Position other, String server) {
         return false;
     }
 
     /**
-     * Whether a server that is here has a common history with one that is at the other position: of two that write, one
-     * is the newer primary then.
+     * Returns whether this position shares a history with the other position. If two servers with a shared history both
+     * accept writes, one has replaced the other as the primary.
      *
-     * @param origins the ids of the other one, and of those that it has got everything from
+     * @param origins the ids of the server at the other position, and of the servers whose transactions it has
+     *     inherited
      */
     default boolean continues(Position other, Set<String> origins) {
         return false;
     }
 
     /**
-     * What a server that is here lacks of the other position although it has later changes, as a part of a sentence;
-     * null if it simply lacks the latest ones.
+     * Describes the transactions of the other position that this position lacks although it has later ones, as a clause
+     * for a message. Returns null if there is no such gap.
      */
     default @Nullable String gap(Position other) {
         return null;
@@ -92,14 +96,17 @@ public interface Position {
     }
 
     /**
-     * Whether two primaries number what they write alike, so that a server which follows both cannot be compared with
-     * either.
+     * Returns whether two primaries number their transactions in the same sequence, as in one MariaDB GTID domain. The
+     * position of a replica of both cannot be compared with either primary.
      */
     default boolean isNumberedLike(Position other) {
         return false;
     }
 
-    /** Whether it counts what only the nodes of one cluster have, so that no other server can be compared with it. */
+    /**
+     * Returns whether this position is a counter internal to one cluster, such as Galera, so that it cannot be compared
+     * with the position of an outside replica.
+     */
     default boolean isWithinCluster() {
         return false;
     }

@@ -6,31 +6,35 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a primary was where. A follower that has applied the position {@code P}, which the primary told when it was
- * asked at the instant {@code t}, lacks nothing that was committed before {@code t}: at any later instant it is behind
- * by the time since {@code t} at most. So no clock but freno's own counts, and nothing has to be written.
+ * Converts replication positions into seconds of lag, by recording the primary's position over time. If a probe sent at
+ * time {@code t} returned the position {@code P}, a replica that has applied {@code P} has everything that was
+ * committed before {@code t}. Its lag is therefore at most the time since {@code t}. This needs only freno's own clock,
+ * and no heartbeat writes.
  *
- * <p>Confined to one thread, or guarded by its owner.
+ * <p>Not thread-safe: use it from one thread, or under the owner's lock.
  */
 public final class PositionClock {
-    /** That is some minutes with ten samples a second, until the first are left out. */
+    /** The number of samples above which old samples are thinned out: about three minutes at ten samples a second. */
     static final int MAX_SAMPLES = 2_048;
 
-    /** The part of its age that may lie between two samples; more where the oldest is of days ago. */
-    private static final double EXACTNESS = 0.005;
+    /**
+     * Thinning drops a sample that is closer to its predecessor than this fraction of its age. The fraction is doubled
+     * until enough samples are dropped.
+     */
+    private static final double THINNING_FRACTION = 0.005;
 
     private final List<Sample> samples = new ArrayList<>();
     private long newestNanos;
 
     /**
-     * Where the primary was for a while.
+     * A position of the primary, and the period in which the primary stayed there.
      *
-     * @param firstNanos an instant before it was first seen there
-     * @param completeNanos the newest instant before which it had committed nothing that the position lacks
+     * @param firstNanos a time before the primary first reported this position
+     * @param completeNanos the latest time for which the position is known to contain all earlier commits
      */
     private record Sample(long firstNanos, long completeNanos, Position position) {}
 
-    /** The same samples for another owner. */
+    /** Returns an independent copy with the same samples. */
     public PositionClock copy() {
         PositionClock copy = new PositionClock();
         copy.samples.addAll(samples);
@@ -38,25 +42,25 @@ public final class PositionClock {
         return copy;
     }
 
-    /** The primary has reported where it is, and the position has all that was committed before the question. */
+    /** Records a position of the primary that contains everything committed before the probe was sent. */
     public void add(Position position, long askedNanos) {
         add(position, askedNanos, askedNanos);
     }
 
     /**
-     * The primary has reported where it is.
+     * Records a position of the primary.
      *
-     * @param askedNanos an instant before it was asked, later than that of the last call
-     * @param completeNanos an instant before which it had committed nothing that the position lacks
+     * @param askedNanos a time before the probe was sent, later than in the previous call
+     * @param completeNanos a time for which the position contains all earlier commits
      */
     public void add(Position position, long askedNanos, long completeNanos) {
         newestNanos = askedNanos;
         if (!samples.isEmpty() && !position.isComparableWith(samples.getLast().position())) {
-            samples.clear(); // it counts in another way from now on
+            samples.clear(); // the old samples cannot be compared with the new position
         }
         boolean isIdle = !samples.isEmpty() && samples.getLast().position().covers(position);
         if (isIdle && !position.covers(samples.getLast().position())) {
-            // It has less than before: its log was reset, or a backup restored. What was before means nothing any more.
+            // The primary's position went backwards (log reset or restored backup), so the old samples are invalid.
             samples.clear();
             isIdle = false;
         }
@@ -67,11 +71,11 @@ public final class PositionClock {
     }
 
     /**
-     * Drops samples that lie close together for their age: a follower that is an hour behind is known to be so within a
-     * few seconds still, and never told to be less behind than it is.
+     * Drops samples that are close together relative to their age. The lag of a replica that is an hour behind is then
+     * overestimated by some seconds, but never underestimated.
      */
     private void thinOut() {
-        for (double share = EXACTNESS; samples.size() > MAX_SAMPLES * 3 / 4; share *= 2) {
+        for (double share = THINNING_FRACTION; samples.size() > MAX_SAMPLES * 3 / 4; share *= 2) {
             List<Sample> kept = new ArrayList<>(samples.size());
             for (Sample sample : samples) {
                 long age = newestNanos - sample.completeNanos();
@@ -84,46 +88,50 @@ public final class PositionClock {
         }
     }
 
-    /** Where the primary was at last; not to be called while there is no sample. */
+    /** Returns the primary's latest position. Requires at least one sample. */
     public Position newest() {
         return samples.getLast().position();
     }
 
-    /** When the primary was last asked with success; not to be called while there is no sample. */
+    /** Returns the time of the last successful probe of the primary. Requires at least one sample. */
     public long newestNanos() {
         return newestNanos;
     }
 
-    /** When the primary was first where the oldest sample has it; not to be called while there is none. */
+    /** Returns when the primary first reported the oldest recorded position. Requires at least one sample. */
     public long oldestNanos() {
         return samples.getFirst().firstNanos();
     }
 
     /**
-     * The newest instant before which a follower lacks nothing. Empty where it lacks something that the primary had at
-     * {@link #oldestNanos} already: it is behind by the time since then, or more.
+     * Returns the latest time for which a replica has applied all earlier commits of the primary. The result is empty
+     * if the replica has not even reached the oldest sample: its lag is then at least the time since
+     * {@link #oldestNanos}.
      */
     public OptionalLong completeUntilNanos(Position applied) {
-        int covered = covered(applied);
+        int covered = countCoveredSamples(applied);
         return covered == 0
                 ? OptionalLong.empty()
                 : OptionalLong.of(samples.get(covered - 1).completeNanos());
     }
 
-    /** What keeps a follower from being complete for longer, if it has later changes: see {@link Position#gap}. */
+    /**
+     * Describes the missing transactions that keep a replica from covering the next sample although it has later ones,
+     * or returns null. See {@link Position#gap}.
+     */
     public @Nullable String gap(Position applied) {
-        int covered = covered(applied);
+        int covered = countCoveredSamples(applied);
         return covered == samples.size()
                 ? null
                 : applied.gap(samples.get(covered).position());
     }
 
-    private int covered(Position applied) {
-        // Each sample covers those before it, so that the covered ones come first. Where the primary goes on with what
-        // another server wrote before it, a follower may not be known to cover the older ones: it is then taken to be
-        // further behind than it is, never less.
+    private int countCoveredSamples(Position applied) {
+        // Binary search: each sample covers the earlier ones, so the samples that the replica covers come first. After
+        // a failover, a replica may not be known to cover the old primary's samples. Its lag is then overestimated,
+        // never underestimated.
         int rest = samples.size();
-        int covered = applied.covers(newest()) ? rest : 0; // as most do
+        int covered = applied.covers(newest()) ? rest : 0; // most replicas are caught up
         while (covered < rest) {
             int middle = (covered + rest) >>> 1;
             if (applied.covers(samples.get(middle).position())) {

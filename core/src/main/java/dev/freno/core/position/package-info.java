@@ -1,7 +1,10 @@
 /**
- * Lag by the primary's position: {@link dev.freno.core.position.PositionClock} remembers when the primary was where, so that the
- * {@link dev.freno.core.position.Position} of a follower tells how old the newest thing is that it has for certain. What a
- * position looks like is known to each kind of server only. Pure: instants come in as arguments.
+ * Measures replication lag by comparing positions. {@link dev.freno.core.position.PositionClock} records the primary's
+ * {@link dev.freno.core.position.Position} over time, and looks up how recent a replica's position is. Each kind of
+ * database implements its own positions. The package reads no clock: times are passed as arguments.
+ *
+ * <p>For example, the primary reports the GTID set {@code a:1-100} at 10.0 s, and {@code a:1-130} at 10.1 s. At 10.3 s
+ * a replica reports {@code a:1-120}. It contains the first sample but not the second, so its lag is at most 0.3 s.
  */
 @NullMarked
 package dev.freno.core.position;

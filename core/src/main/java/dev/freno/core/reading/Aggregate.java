@@ -3,24 +3,23 @@ package dev.freno.core.reading;
 import dev.freno.core.store.InstanceKey;
 import org.jspecify.annotations.Nullable;
 
-/** A metric over all hosts of a store. */
+/** The combined result of one metric over all hosts of a store: the worst value, or the reason why there is none. */
 public sealed interface Aggregate {
-    /** The only instance needed of {@link NotCollected}. */
     Aggregate NOT_COLLECTED = new NotCollected();
 
-    /** The only instance needed of {@link NoHosts}. */
     Aggregate NO_HOSTS = new NoHosts();
 
     /**
-     * The worst value that counts.
+     * The highest value of a metric among the hosts that are not ignored.
      *
      * @param value finite, 0 or more
-     * @param atNanos when the query for it was sent
-     * @param staleAfterNanos the last instant at which every reading behind this aggregate is within its freshness
-     *     deadline, and no host that was left out because it is new should count; later the aggregate proves nothing
-     * @param oldest the host that may lag most by now; null if the metric is no age
-     * @param rising of an age, the host of the highest load among those whose lag grows; null where there is none
-     * @param mayJump whether one of the values that count can be anything a moment later: it is no age, or the host itself reports it
+     * @param atNanos when the query for this value was sent
+     * @param staleAfterNanos the last time at which this aggregate is valid. Afterwards one of its readings is stale,
+     *     or a joining host that was left out should be counted
+     * @param oldest the trend of the host that may lag most by now; null if the metric is not an age
+     * @param rising the trend with the highest load among the hosts whose lag is growing; null if no lag is growing
+     * @param mayJump whether a counted value can grow faster than the clock, because it is not an age or the server
+     *     computes it itself
      */
     record Collected(
             double value,
@@ -31,23 +30,23 @@ public sealed interface Aggregate {
             @Nullable Trend rising,
             boolean mayJump)
             implements Aggregate {
-        /** Of a metric that is no age. */
+        /** Creates the aggregate of a metric that is not an age, and so has no trends. */
         public Collected(double value, InstanceKey host, long atNanos, long staleAfterNanos) {
             this(value, host, atNanos, staleAfterNanos, null, null, true);
         }
     }
 
     /**
-     * A host failed and the ignore rules do not excuse it.
+     * The aggregate of a metric if more hosts have failed than the ignore rules allow.
      *
-     * @param host the lowest host that failed
-     * @param failure why; its kind may be {@link FailureKind#STALE}, and then its instant is that of the old value
+     * @param host the first failed host, in the order of names
+     * @param failure the host's failure; for {@link FailureKind#STALE}, its time is that of the outdated value
      */
     record Failed(InstanceKey host, Reading.Failure failure) implements Aggregate {}
 
-    /** No host that counts has a value, and some are still joining. */
+    /** The aggregate of a metric while no counted host has a value, and some hosts are still joining the store. */
     record NotCollected() implements Aggregate {}
 
-    /** No host counts: none is known, or all are left out. */
+    /** The aggregate of a metric if the store has no hosts, or all of its hosts are left out. */
     record NoHosts() implements Aggregate {}
 }

@@ -1,17 +1,16 @@
 package dev.freno.core.reading;
 
 /**
- * An aggregate and how long it is worth.
- *
- * <p>Immutable.
+ * The aggregate of a metric, with the time at which it must be recomputed. Immutable.
  *
  * @param aggregate the metric over all hosts
- * @param reviewAtNanos the first instant at which one of the readings turns stale, or a joining host runs out of time or grace;
- *     before it, the same readings give the same aggregate; {@link Long#MAX_VALUE} if that never happens
- * @param exact whether a look at all hosts would say the same; else it may say better of ages than this does, never worse
+ * @param reviewAtNanos the first time at which a reading turns stale, or a joining host must be counted. Until then the
+ *     same readings give the same aggregate. {@link Long#MAX_VALUE} if that never happens
+ * @param exact whether a full recomputation would give the same aggregate. If not, the lag trends here may be too
+ *     pessimistic, but never too optimistic
  */
 public record Aggregation(Aggregate aggregate, long reviewAtNanos, boolean exact) {
-    /** One that all hosts were looked at for. */
+    /** Creates an exact aggregation, which was computed from all hosts. */
     public Aggregation(Aggregate aggregate, long reviewAtNanos) {
         this(aggregate, reviewAtNanos, true);
     }

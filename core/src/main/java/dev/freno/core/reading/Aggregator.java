@@ -13,22 +13,29 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one value of the readings of a metric on a store's hosts.
+ * Combines the readings of one metric on all hosts of a store into one value, normally the highest.
  *
- * <p>The rule: hosts that do not count are left out. A failed host costs one of the tokens that {@link
- * IgnoreRules#hosts()} grants, unless it failed to connect and such failures are free; a failure without a token is the
- * outcome. Of the values, each token left takes the highest away, if more than one remains and it is above {@link
- * IgnoreRules#threshold()}. What is then highest is the outcome. A value past its freshness deadline is a failure, and
- * so is a host that had the length of a deadline to give its first reading and did not; before that it is left out. A
- * host within its grace is left out, whatever it reads. Where no value is left, it matters whether somebody is joining: the
- * outcome is then "not collected", not "no hosts".
+ * <ol>
+ *   <li>Skipped and ignored hosts are left out. So is a new host during its grace period, and for one freshness
+ *       deadline while it has no reading.
+ *   <li>A stale value counts as a failure, and so does a first reading that is overdue.
+ *   <li>Up to {@link IgnoreRules#hosts()} failed hosts are tolerated, and connection failures are not counted if
+ *       {@link IgnoreRules#connectFailures()} is set. With more failures, the aggregate is a failure.
+ *   <li>The rest of that allowance drops the highest values above {@link IgnoreRules#threshold()}, but never the last
+ *       value.
+ *   <li>The highest remaining value is the result. Without any value, the result is "not collected" if a host is
+ *       joining, and "no hosts" otherwise.
+ * </ol>
  *
- * <p>The outcome does not depend on the order of the hosts. A lower value of one host never makes it higher than it was or
- * than the ignore threshold (a value that falls below that threshold is not taken away any more).
- * Costs O(hosts) without ignored hosts, else O(hosts · log hosts); most new readings need only {@link #advance}, at O(1).
+ * <p>The result does not depend on the order of the hosts. Lowering one host's value can raise the result, because a
+ * value below the ignore threshold is no longer dropped, but only up to that threshold. The cost is O(hosts), or
+ * O(hosts · log hosts) if hosts may be ignored. Most new readings need only {@link #advance}, which is O(1).
  */
 public final class Aggregator {
-    /** How long after the time of a joining host the aggregate without it holds: usually it is reviewed sooner, but a node can stand still. */
+    /**
+     * How long an aggregate that leaves out a joining host stays valid after that host should be counted. It is
+     * normally recomputed sooner, but the freno process can stall.
+     */
     private static final long OVERDUE_NANOS = 100_000_000;
 
     private static final Comparator<Candidate> WORST_FIRST = (one, other) -> one == other
@@ -44,7 +51,7 @@ public final class Aggregator {
     private final IgnoreRules ignore;
     private final long freshnessNanos;
     private final long nowNanos;
-    /** All values, only where some may be taken away. */
+    /** The values of all counted hosts. Collected only if the ignore rules allow dropping the highest values. */
     private final List<Candidate> values;
 
     private @Nullable Value worst;
@@ -54,12 +61,12 @@ public final class Aggregator {
     private boolean mayJump;
     private @Nullable InstanceKey lowestFailed;
     private @Nullable Failure lowestFailure;
-    /** Those that cost a token, and those that failed to connect for free. */
+    /** The failed hosts that count against {@link IgnoreRules#hosts()}. */
     private final List<InstanceKey> failed = new ArrayList<>(0);
 
     private final List<InstanceKey> unreachable = new ArrayList<>(0);
-    /** How many of the values were taken away, the first ones. */
-    private int takenAway;
+    /** How many of the highest values the ignore rules have dropped. They are at the start of {@link #values}. */
+    private int droppedCount;
 
     private boolean anyJoining;
     private long reviewAtNanos = Long.MAX_VALUE;
@@ -75,38 +82,39 @@ public final class Aggregator {
     }
 
     /**
-     * The metric over all hosts.
+     * Computes the aggregate of a metric from the readings of all hosts.
      *
-     * @param hosts what is known of each host, in any order
-     * @param ignore which hosts may misbehave
-     * @param freshnessNanos the age past which a value is stale
-     * @param nowNanos the instant to judge at, monotonic nanoseconds
+     * @param hosts the latest reading of each host, in any order
+     * @param ignore how many failed or lagging hosts are tolerated
+     * @param freshnessNanos the age above which a value is stale
+     * @param nowNanos the current time, in monotonic nanoseconds
      */
     public static Aggregation aggregate(
             Collection<HostReading> hosts, IgnoreRules ignore, long freshnessNanos, long nowNanos) {
-        Aggregator survey = new Aggregator(ignore, freshnessNanos, nowNanos, hosts.size());
+        Aggregator aggregator = new Aggregator(ignore, freshnessNanos, nowNanos, hosts.size());
         for (HostReading host : hosts) {
-            survey.survey(host);
+            aggregator.addHost(host);
         }
-        return new Aggregation(survey.outcome(), survey.reviewAtNanos);
+        return new Aggregation(aggregator.buildAggregate(), aggregator.reviewAtNanos);
     }
 
     /**
-     * The hosts that would refuse writes in {@link #aggregate} by their failure or their value, which {@code ignore} allows.
+     * Returns the hosts that would refuse writes, by a failure or a high value, if the ignore rules did not exclude
+     * them from the {@link #aggregate}.
      *
-     * @param threshold the highest value that refuses nothing
+     * @param threshold the metric's threshold
      */
     public static Set<InstanceKey> ignored(
             Collection<HostReading> hosts, IgnoreRules ignore, double threshold, long freshnessNanos, long nowNanos) {
         if (ignore.equals(IgnoreRules.NONE)) {
             return Set.of();
         }
-        Aggregator survey = new Aggregator(ignore, freshnessNanos, nowNanos, hosts.size());
-        hosts.forEach(survey::survey);
-        Set<InstanceKey> ignored = new HashSet<>(survey.unreachable);
-        if (!(survey.outcome() instanceof Aggregate.Failed)) {
-            ignored.addAll(survey.failed);
-            survey.values.subList(0, survey.takenAway).stream()
+        Aggregator aggregator = new Aggregator(ignore, freshnessNanos, nowNanos, hosts.size());
+        hosts.forEach(aggregator::addHost);
+        Set<InstanceKey> ignored = new HashSet<>(aggregator.unreachable);
+        if (!(aggregator.buildAggregate() instanceof Aggregate.Failed)) {
+            ignored.addAll(aggregator.failed);
+            aggregator.values.subList(0, aggregator.droppedCount).stream()
                     .filter(worst -> worst.value().value() > threshold)
                     .forEach(worst -> ignored.add(worst.reading().host()));
         }
@@ -114,22 +122,21 @@ public final class Aggregator {
     }
 
     /**
-     * The metric over all hosts after the reading of one of them was replaced, where that follows from the outcome before it
-     * without a look at the others: a fresh value took the place of a fresh value, and it either is the new outcome or plays
-     * no part in it.
+     * Updates an aggregate after one host has a new reading, without reading the other hosts. That is possible if a
+     * fresh value replaces a fresh value, and either becomes the new result or does not affect the result.
      *
-     * <p>The instant at which that aggregate turns stale is the one it had, so it may be earlier than {@link #aggregate}
-     * would say, and never later. It is reviewed after an eighth of a deadline, and a quarter of one before that instant at the
-     * latest, or as soon after that as there may be a look at all hosts, and thereby made exact in time.
+     * <p>The updated aggregate keeps its expiry time, which may be earlier than {@link #aggregate} would compute, but
+     * never later. A full recomputation is scheduled within an eighth of the freshness deadline, and at the latest a
+     * quarter of that deadline before the expiry (or at {@code nextRecomputeNanos}, if that is later).
      *
-     * <p>Of ages, the host that decided may be another one now, which takes a look at all to find out. Until then what it said
-     * before holds, as the worse of both; the aggregation is not {@linkplain Aggregation#exact exact} then.
+     * <p>If the host with the worst lag trend improves, only a full recomputation can find the new worst host. Until
+     * then the old, worse trend is kept, and the aggregation is not {@linkplain Aggregation#exact exact}.
      *
-     * @param present the outcome before, of the same hosts
-     * @param before what was known of the host
-     * @param after the same with its new reading
-     * @param nextLookNanos when all hosts may be looked at again, if that is not urgent
-     * @return null where all hosts must be looked at
+     * @param present the previous aggregation of the same hosts
+     * @param before the host with its previous reading
+     * @param after the host with its new reading
+     * @param nextRecomputeNanos the earliest time for a full recomputation that is not urgent
+     * @return null if a full recomputation is needed now
      */
     public static @Nullable Aggregation advance(
             Aggregation present,
@@ -137,7 +144,7 @@ public final class Aggregator {
             HostReading after,
             IgnoreRules ignore,
             long freshnessNanos,
-            long nextLookNanos,
+            long nextRecomputeNanos,
             long nowNanos) {
         Value old = countedValue(before, freshnessNanos, nowNanos);
         Value latest = countedValue(after, freshnessNanos, nowNanos);
@@ -154,7 +161,7 @@ public final class Aggregator {
                 present.reviewAtNanos(),
                 Math.min(
                         nowNanos + freshnessNanos / 8,
-                        Math.max(nextLookNanos, outcome.staleAfterNanos() - freshnessNanos / 4)));
+                        Math.max(nextRecomputeNanos, outcome.staleAfterNanos() - freshnessNanos / 4)));
         if (early <= nowNanos) {
             return null;
         }
@@ -162,12 +169,12 @@ public final class Aggregator {
                 && isWorse(outcome.value(), outcome.host(), latest.value(), host)) {
             return after.trend() == null && early == present.reviewAtNanos()
                     ? present
-                    : advanced(present, early, outcome, after.trend());
+                    : withTrend(present, early, outcome, after.trend());
         }
         if (ignore.hosts() > 0 || isWorse(outcome.value(), outcome.host(), latest.value(), host)) {
             return null;
         }
-        return advanced(
+        return withTrend(
                 present,
                 early,
                 new Aggregate.Collected(
@@ -181,8 +188,8 @@ public final class Aggregator {
                 after.trend());
     }
 
-    /** The outcome with the newest trend of one host. */
-    private static Aggregation advanced(
+    /** Merges the new lag trend of one host into an aggregate. */
+    private static Aggregation withTrend(
             Aggregation present, long reviewAtNanos, Aggregate.Collected outcome, @Nullable Trend latest) {
         Trend oldest = outcome.oldest();
         Trend rising = outcome.rising();
@@ -209,7 +216,7 @@ public final class Aggregator {
                 : new Aggregation(outcome, reviewAtNanos, exact);
     }
 
-    /** The value with which the host takes part, null if it does not or has failed. */
+    /** Returns the value that a host contributes to the aggregate, or null if the host is left out, failed or stale. */
     private static @Nullable Value countedValue(HostReading host, long freshnessNanos, long nowNanos) {
         return host.status() == HostStatus.COUNTED
                         && nowNanos > host.leftOutUntilNanos(freshnessNanos)
@@ -219,20 +226,20 @@ public final class Aggregator {
                 : null;
     }
 
-    /** The order in which hosts decide: the higher value, and of equal ones the lower host. */
+    /** Returns whether the first value is worse than the second: it is higher, or equal and its host sorts first. */
     private static boolean isWorse(double value, InstanceKey host, double other, InstanceKey otherHost) {
         return value != other ? value > other : host.compareTo(otherHost) < 0;
     }
 
-    private void survey(HostReading host) {
+    private void addHost(HostReading host) {
         switch (host.status()) {
-            case COUNTED -> addOrAwait(host);
+            case COUNTED -> addUnlessJoining(host);
             case JOINING -> anyJoining = true;
             case SKIPPED, IGNORED, HTTP_CHECK_404, PRIMARY, ABANDONED -> {}
         }
     }
 
-    private void addOrAwait(HostReading host) {
+    private void addUnlessJoining(HostReading host) {
         long leftOutUntil = host.leftOutUntilNanos(freshnessNanos);
         if (nowNanos <= leftOutUntil) {
             anyJoining = true;
@@ -261,14 +268,14 @@ public final class Aggregator {
         if (ignore.hosts() > 0) {
             values.add(new Candidate(host, value));
         } else {
-            count(host, value);
+            countValue(host, value);
         }
         staleAfterNanos = Math.min(staleAfterNanos, lastGood);
         reviewAtNanos = Math.min(reviewAtNanos, lastGood + 1);
     }
 
-    /** A value that is not taken away. */
-    private void count(HostReading reading, Value value) {
+    /** Includes a value that the ignore rules have not dropped in the result. */
+    private void countValue(HostReading reading, Value value) {
         InstanceKey host = reading.host();
         if (worst == null || worstHost == null || isWorse(value.value(), host, worst.value(), worstHost)) {
             worst = value;
@@ -296,7 +303,7 @@ public final class Aggregator {
         }
     }
 
-    private Aggregate outcome() {
+    private Aggregate buildAggregate() {
         if (failed.size() > ignore.hosts() && lowestFailed != null && lowestFailure != null) {
             return new Aggregate.Failed(lowestFailed, lowestFailure);
         }
@@ -307,14 +314,16 @@ public final class Aggregator {
                         worst.value(), worstHost, worst.atNanos(), staleAfterNanos, oldest, rising, mayJump);
     }
 
-    private void countAfterIgnoring(int tokens) {
-        if (tokens > 0) {
+    private void countAfterIgnoring(int allowance) {
+        if (allowance > 0) {
             values.sort(WORST_FIRST);
-            while (takenAway < tokens && takenAway < values.size() - 1 && mayIgnore(values.get(takenAway))) {
-                takenAway++;
+            while (droppedCount < allowance
+                    && droppedCount < values.size() - 1
+                    && mayIgnore(values.get(droppedCount))) {
+                droppedCount++;
             }
         }
-        values.subList(takenAway, values.size()).forEach(counted -> count(counted.reading(), counted.value()));
+        values.subList(droppedCount, values.size()).forEach(counted -> countValue(counted.reading(), counted.value()));
     }
 
     private boolean mayIgnore(Candidate candidate) {

@@ -1,6 +1,6 @@
 package dev.freno.core.reading;
 
-/** What is wrong with a server, if that is known for certain. One cause has one remedy, everywhere. */
+/** A diagnosed problem of a database server, with the remedy that freno shows wherever it reports the problem. */
 public enum Cause {
     UNKNOWN_NAME(
             "Nobody knows the name of the host.",
@@ -107,18 +107,18 @@ public enum Cause {
         this.remedy = remedy;
     }
 
-    /** What is wrong. Commands and names are in backticks, here and in the {@link #remedy}. */
+    /** Returns a description of the problem. Commands and names are in backticks, as in the {@link #remedy}. */
     public String sentence() {
         return sentence;
     }
 
-    /** The same in plain text, as a part of another sentence. */
+    /** Returns the description as a plain-text clause: without the initial capital, the final period and backticks. */
     public String clause() {
         return (Character.toLowerCase(sentence.charAt(0)) + sentence.substring(1, sentence.length() - 1))
                 .replace('`', '\'');
     }
 
-    /** What to do about it. */
+    /** Returns instructions with which an operator can fix the problem. */
     public String remedy() {
         return remedy;
     }

@@ -1,30 +1,30 @@
 package dev.freno.core.reading;
 
-/** Why a host has no value. */
+/** Why the probe of a host produced no usable value. */
 public enum FailureKind {
-    /** No connection could be made: name not resolved, refused, unreachable, or no answer to the connect in time. */
+    /** No connection could be made: the name did not resolve, or the host refused, was unreachable or timed out. */
     CONNECT("could not connect"),
-    /** Connected, but no answer within the deadline. */
+    /** The connection was made, but the server did not answer within the deadline. */
     TIMEOUT("no answer in time"),
-    /** The server refused the account, or demands what we were not configured for. */
+    /** The server refused the login, or requires something that freno is not configured for, such as TLS. */
     AUTH("access denied"),
-    /** The account logs in by a method that we do not know, or do not use here. */
+    /** The account uses an authentication method that freno does not support, or does not use on this connection. */
     LOGIN_METHOD("the account has a login method that freno does not use"),
-    /** The server takes no connection from this machine any more, after too many that broke off during the login. */
+    /** The server has blocked freno's host after too many interrupted logins ({@code max_connect_errors}). */
     BARRED("the server bars this machine after too many connection errors"),
-    /** The server answered the query with an error, or the connection broke during it. */
+    /** The query returned an error, or the connection broke during the query. */
     QUERY("query failed"),
-    /** The answer is not one finite number of 0 or more. */
+    /** The query's result is not a single finite number of 0 or more. */
     PARSE("answer is not a usable number"),
-    /** The answer is in order, and has no value for this host or metric: none is not zero. */
+    /** The query succeeded, but returned no value for this host or metric. A missing value is never treated as zero. */
     NO_DATA("no data"),
-    /** It replicates, and lacks what its primary had when freno first asked: nobody can tell yet how old that is. */
+    /** The replica has not yet reached the first position that freno recorded of its primary, so its lag is unknown. */
     NOT_CAUGHT_UP("not caught up yet"),
-    /** The server replicates from nowhere, so it has no lag to tell. */
+    /** The server has no replication source, so it has no lag. */
     NOT_A_REPLICA("not a replica"),
-    /** Replication is configured and not running, so its lag is unknown. */
+    /** Replication is configured but not running, so the lag is unknown. */
     REPLICATION_BROKEN("replication is not running"),
-    /** Whom the server follows cannot be asked, so that nobody can tell how far behind it is. */
+    /** The replica's primary cannot be probed, so the lag cannot be measured. */
     PRIMARY_UNKNOWN("its primary cannot be asked"),
     /** Either of two servers may be the primary, and the lag depends on which one it is. */
     PRIMARY_UNCLEAR("its primary is unclear"),
@@ -37,12 +37,12 @@ public enum FailureKind {
         this.text = text;
     }
 
-    /** Whether the server answers and does not let us in: no other attempt helps until somebody changes something. */
+    /** Returns whether the server is reachable but refuses the login, so that retrying will not help by itself. */
     public boolean isRefusal() {
         return this == AUTH || this == LOGIN_METHOD || this == BARRED;
     }
 
-    /** A few words for clients; names no host and no account. */
+    /** Returns a short description for clients, which reveals no host and no account. */
     public String text() {
         return text;
     }

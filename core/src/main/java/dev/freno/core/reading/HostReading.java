@@ -6,15 +6,15 @@ import dev.freno.core.store.MetricSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one metric on one host.
+ * The state of one metric on one host: its latest reading, and whether the host is counted.
  *
- * @param status how it stands by what is true of all its metrics; it may be joining for this one all the same, see
+ * @param status the host's status for all of its metrics. The host may still be joining for this metric; see
  *     {@link #status(long, long)}
- * @param sinceNanos when the host joined the store, monotonic nanoseconds
- * @param reading the latest reading, null if there is none yet
- * @param graceUntilNanos the last instant of its grace, within which it does not count for this metric; {@link #NO_GRACE}
- *     if it was given none, or has been within the threshold
- * @param trend how its values develop; null where the metric is no age, and before there is one
+ * @param sinceNanos when the host joined the store, in monotonic nanoseconds
+ * @param reading the latest reading; null if there is none yet
+ * @param graceUntilNanos the end of the grace period, in which a new host is not counted for this metric;
+ *     {@link #NO_GRACE} if the host was given none, or has already been within the threshold
+ * @param trend how the host's lag is developing; null if the metric is not an age, or if there is no current value
  */
 public record HostReading(
         InstanceKey host,
@@ -23,15 +23,18 @@ public record HostReading(
         @Nullable Reading reading,
         long graceUntilNanos,
         @Nullable Trend trend) {
-    /** Before any instant. */
+    /** The end time of a grace period that does not exist: it is earlier than any real time. */
     public static final long NO_GRACE = Long.MIN_VALUE;
 
-    /** A host without a grace. */
+    /** Creates the state of a host that has no grace period. */
     public HostReading(InstanceKey host, HostStatus status, long sinceNanos, @Nullable Reading reading) {
         this(host, status, sinceNanos, reading, NO_GRACE, null);
     }
 
-    /** With its newest reading. A value within the metric's threshold ends the grace for good; a failure ends a trend. */
+    /**
+     * Returns a copy with a new reading. A value within the threshold ends the host's grace period permanently, and a
+     * failure resets the lag trend.
+     */
     public HostReading withReading(Reading latest, MetricSpec metric) {
         Value value = latest instanceof Value read ? read : null;
         boolean within = value != null && value.value() <= metric.threshold();
@@ -55,7 +58,8 @@ public record HostReading(
     }
 
     /**
-     * How it stands for this metric at this instant; {@link HostStatus#COUNTED} means that it takes part in the aggregate.
+     * Returns the host's status for this metric at the given time. Only a host that is {@link HostStatus#COUNTED} is
+     * included in the aggregate.
      *
      * @param freshnessNanos the metric's freshness deadline
      */
@@ -63,7 +67,7 @@ public record HostReading(
         return joining(freshnessNanos, nowNanos) == null ? status : HostStatus.JOINING;
     }
 
-    /** What it waits for at this instant to count for this metric; null if it is not joining. */
+    /** Returns why a new host is not yet counted for this metric, or null if the host is not joining. */
     public @Nullable Joining joining(MetricSpec metric, long nowNanos) {
         return status == HostStatus.JOINING && metric.ask().isPrimary()
                 ? Joining.PRIMARY
@@ -71,7 +75,7 @@ public record HostReading(
     }
 
     /**
-     * What it waits for at this instant; null if it is not joining.
+     * Returns why a new host is not yet counted, or null if the host is not joining.
      *
      * @param freshnessNanos the metric's freshness deadline
      */
@@ -86,7 +90,7 @@ public record HostReading(
         };
     }
 
-    /** The last instant at which a host of status {@link HostStatus#COUNTED} is left out because it is new. */
+    /** Returns the time until which a new host is left out of the aggregate although its status is {@code COUNTED}. */
     long leftOutUntilNanos(long freshnessNanos) {
         return reading == null ? Math.max(graceUntilNanos, sinceNanos + freshnessNanos) : graceUntilNanos;
     }

@@ -1,19 +1,25 @@
 package dev.freno.core.reading;
 
-/** Whether a host takes part in its store's aggregate, and if not, why. Of several reasons the first in this order holds. */
+/**
+ * Whether a host is included in its store's aggregate, and if not, why. If several reasons apply, the one that is
+ * declared first is used.
+ */
 public enum HostStatus {
-    /** Its name contains one of the configured {@code IgnoreHosts}; in reports also one of {@link Aggregator#ignored}. */
+    /**
+     * The host's name contains an entry of {@code IgnoreHosts}. Reports also use this status for the hosts that
+     * {@link Aggregator#ignored} returns.
+     */
     IGNORED,
-    /** An operator told freno to skip it. */
+    /** An operator has skipped the host with {@code skip-host}. */
     SKIPPED,
-    /** Its HTTP check answered 404. */
+    /** The host's HTTP health check returned 404. */
     HTTP_CHECK_404,
-    /** It is the primary, and the metric is one of replicas. */
+    /** The host is the primary, and the metric applies only to replicas. */
     PRIMARY,
-    /** Nobody waits for it: it has lost what it should read, or has had no reader for long. */
+    /** The host is a consumer, such as a replication slot, that has lost the log it needs or has long been inactive. */
     ABANDONED,
 
-    /** It has just appeared; {@link Joining} says what is awaited. */
+    /** The host is new in the store and not counted yet; {@link Joining} has the reason. */
     JOINING,
     COUNTED
 }

@@ -7,18 +7,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the reason of a value, or of a failure.
+ * An explanation of a high value or of a failed probe.
  *
- * @param text a part of a sentence, with the server's own words if there are any; names no account
- * @param cause null if people have to read the text
+ * @param text a clause for a message, with the server's error text if there is one; it names no account
+ * @param cause the diagnosed problem; null if there is only the text
  */
 public record Note(String text, @Nullable Cause cause) {
-    /** One that only people understand. */
+    /** Creates a note that has a text but no diagnosed cause. */
     public static Note of(String text) {
         return new Note(text, null);
     }
 
-    /** All in one, with the first known cause; null if there is none. */
+    /** Joins several notes into one, which keeps the first diagnosed cause. Returns null if all notes are null. */
     public static @Nullable Note all(@Nullable Note... notes) {
         List<Note> some = Arrays.stream(notes).filter(Objects::nonNull).toList();
         return some.isEmpty()
@@ -32,12 +32,11 @@ public record Note(String text, @Nullable Cause cause) {
                                 .orElse(null));
     }
 
-    /** The same cause in a longer text. */
+    /** Returns a copy of this note with a prefix and a suffix around its text. */
     public Note within(String before, String after) {
         return new Note(before + text + after, cause);
     }
 
-    /** The text. */
     @Override
     public String toString() {
         return text;

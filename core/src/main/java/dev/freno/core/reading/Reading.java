@@ -2,15 +2,18 @@ package dev.freno.core.reading;
 
 import org.jspecify.annotations.Nullable;
 
-/** What one probe of one metric on one host brought back. */
+/** The result of probing one metric on one host: a value or a failure. */
 public sealed interface Reading {
-    /** The least value that is taken for 0 rather than for nonsense: clocks of two hosts may differ a little. */
+    /**
+     * Negative values down to this limit are read as 0 instead of as errors, because the clocks of two hosts may differ
+     * slightly.
+     */
     double CLOCK_SKEW_FLOOR = -1;
 
-    /** When the query was sent, monotonic nanoseconds. Ages count from here. */
+    /** Returns when the query was sent, in monotonic nanoseconds. The age of a reading is counted from this time. */
     long atNanos();
 
-    /** What is wrong with the server, if that is known for certain; else null. */
+    /** Returns the diagnosed problem of the server, or null if none was diagnosed. */
     default @Nullable Cause cause() {
         Note why =
                 switch (this) {
@@ -21,8 +24,8 @@ public sealed interface Reading {
     }
 
     /**
-     * A measured number as a reading: the value, or a failure of kind {@link FailureKind#PARSE} where the number is
-     * NaN, infinite, or below {@link #CLOCK_SKEW_FLOOR}. Small negatives become 0.
+     * Converts a measured number into a reading. NaN, infinity and numbers below {@link #CLOCK_SKEW_FLOOR} become a
+     * {@link FailureKind#PARSE} failure, and small negative numbers become 0.
      */
     static Reading measured(double number, long atNanos) {
         if (!Double.isFinite(number) || number < CLOCK_SKEW_FLOOR) {
@@ -32,18 +35,18 @@ public sealed interface Reading {
     }
 
     /**
-     * A usable value.
+     * The value that a successful probe has measured.
      *
      * @param value finite, 0 or more, in the metric's unit
-     * @param mayJump whether it can be anything a moment later, although the metric is an age otherwise
-     * @param note what is known of the reason of the value; null for nothing
+     * @param mayJump whether this value can grow faster than the clock, although the metric is normally an age
+     * @param note an explanation of the value; null if there is none
      */
     record Value(
             double value,
             long atNanos,
             boolean mayJump,
             @Nullable Note note) implements Reading {
-        /** One of which there is nothing else to say. */
+        /** Creates a value without an explanatory note. */
         public Value(double value, long atNanos) {
             this(value, atNanos, false, null);
         }
@@ -56,18 +59,18 @@ public sealed interface Reading {
     }
 
     /**
-     * No value, and why.
+     * The result of a probe that produced no value.
      *
-     * @param why what is known of the reason
-     * @param atNanos when the failed attempt began
+     * @param why the explanation of the failure
+     * @param atNanos when the failed probe began
      */
     record Failure(FailureKind kind, Note why, long atNanos) implements Reading {
-        /** One of which only people understand the reason. */
+        /** Creates a failure that has an error text but no diagnosed cause. */
         public Failure(FailureKind kind, String detail, long atNanos) {
             this(kind, Note.of(detail), atNanos);
         }
 
-        /** The reason in words. */
+        /** Returns the text that explains the failure. */
         public String detail() {
             return why.text();
         }

@@ -5,22 +5,21 @@ import dev.freno.core.store.InstanceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the age that a host reads grows, and how fast: from the lowest reading of about the last threshold's length to the
- * newest one.
+ * How fast the lag of one host is growing, measured from the lowest recent reading to the latest reading. The window is
+ * about as long as the threshold, and consists of two halves.
  *
- * <p>Little lags and little rises say nothing, and neither do those between two heartbeats that are far apart: how far is
- * measured, by the steps in which the host's newest heartbeat gets newer. All limits are shares of the threshold. {@code
- * docs/lag.md} tells what they are good for.
+ * <p>Small lags and small rises are ignored as noise. So is growth with an infrequent heartbeat, where the lag rises
+ * between any two heartbeats. All these limits are fractions of the threshold; {@code docs/lag.md} explains them.
  *
- * <p>Immutable; one for each host, since a maximum over hosts jumps from one to the other.
+ * <p>Immutable. Each host has its own trend, because the maximum over all hosts jumps from one host to another.
  *
- * @param growth seconds of lag gained per second, from 0 to 1; 0 also where nothing can be said
- * @param load the newest reading as a multiple of the threshold, plus the growth: above 1 the lag would pass the threshold even
- *     if nothing more was written
- * @param lowest the lowest reading since {@code sinceNanos}
- * @param lowestBefore the lowest of half a threshold's length before that
- * @param sinceNanos when the present half began
- * @param beat the steps of the heartbeat
+ * @param growth seconds of lag gained per second, from 0 to 1; also 0 if the growth is unknown
+ * @param load the latest reading divided by the threshold, plus the growth. Above 1, the lag would exceed the threshold
+ *     even if writes stopped now
+ * @param lowest the lowest reading in the current half of the window
+ * @param lowestBefore the lowest reading in the previous half of the window
+ * @param sinceNanos when the current half of the window began
+ * @param beat the estimated interval between heartbeats
  */
 public record Trend(
         InstanceKey host,
@@ -30,42 +29,48 @@ public record Trend(
         Value lowest,
         Value lowestBefore,
         long sinceNanos,
-        Beat beat) {
-    /** Up to this share of the threshold a lag is nothing to worry about; of one beyond it, it matters where it goes. */
+        HeartbeatInterval beat) {
+    /** A lag up to this fraction of the threshold is harmless, and its growth is ignored. */
     public static final double LITTLE_LAG = 0.2;
 
-    /** A rise of less may be chance. */
+    /** A rise of the lag up to this fraction of the threshold is ignored as noise. */
     private static final double LITTLE_RISE = 0.1;
 
-    /** Heartbeats that are further apart are not told from a host that stands still. */
+    /**
+     * If heartbeats are further apart than this fraction of the threshold, growth is ignored: the pause between two
+     * heartbeats would look like a stalled replica.
+     */
     private static final double RARE_BEAT = 0.12;
 
     private static final double NANOS = 1e9;
 
-    /** A hundred years: thresholds that mean "never" must not lead around to the past. */
+    /** About a hundred years. Caps a huge threshold, so that adding it to a time cannot overflow. */
     private static final double LONGEST_NANOS = 3e18;
 
     /**
-     * The least steps by which the newest heartbeat of a host gets newer, as far as readings are close enough together to
-     * tell.
+     * Estimates the heartbeat interval as the smallest step by which the heartbeat time on a host advances between two
+     * closely spaced readings.
      *
-     * @param leastNanos the least of the present steps
-     * @param leastBeforeNanos the least of those before, so that a heartbeat that becomes rarer is noticed
-     * @param steps how many the present ones are
+     * @param leastNanos the smallest step in the current batch of steps
+     * @param leastBeforeNanos the smallest step in the previous batch. Older batches are forgotten, so that a slower
+     *     heartbeat is noticed
+     * @param steps the number of steps in the current batch
      */
-    record Beat(long leastNanos, long leastBeforeNanos, int steps) {
-        private static final int MANY = 100;
-        private static final Beat UNKNOWN = new Beat(Long.MAX_VALUE, Long.MAX_VALUE, 0);
+    record HeartbeatInterval(long leastNanos, long leastBeforeNanos, int steps) {
+        private static final int STEPS_PER_BATCH = 100;
+        private static final HeartbeatInterval UNKNOWN = new HeartbeatInterval(Long.MAX_VALUE, Long.MAX_VALUE, 0);
 
-        /** Steps of less than half the time between two readings are late answers. */
-        private Beat next(long stepNanos, long gapNanos) {
+        /**
+         * Records a step of the heartbeat time. Steps up to half the time between the readings are ignored as jitter.
+         */
+        private HeartbeatInterval next(long stepNanos, long gapNanos) {
             if (stepNanos <= gapNanos / 2) {
                 return this;
             }
             long least = Math.min(leastNanos, stepNanos);
-            return steps + 1 == MANY
-                    ? new Beat(Long.MAX_VALUE, least, 0)
-                    : new Beat(least, leastBeforeNanos, steps + 1);
+            return steps + 1 == STEPS_PER_BATCH
+                    ? new HeartbeatInterval(Long.MAX_VALUE, least, 0)
+                    : new HeartbeatInterval(least, leastBeforeNanos, steps + 1);
         }
 
         private boolean isRarerThan(double nanos) {
@@ -73,19 +78,20 @@ public record Trend(
         }
     }
 
-    /** With a new reading; the first one where there is no trend yet. */
+    /** Returns a host's trend updated with a new reading, or starts a trend if {@code before} is null. */
     static Trend after(@Nullable Trend before, InstanceKey host, Value latest, double threshold) {
-        return before == null ? of(host, latest, threshold, Beat.UNKNOWN) : before.next(latest, threshold);
+        return before == null ? of(host, latest, threshold, HeartbeatInterval.UNKNOWN) : before.next(latest, threshold);
     }
 
-    private static Trend of(InstanceKey host, Value first, double threshold, Beat beat) {
+    private static Trend of(InstanceKey host, Value first, double threshold, HeartbeatInterval beat) {
         return new Trend(host, first, 0, load(first, threshold), first, first, first.atNanos(), beat);
     }
 
     private Trend next(Value next, double threshold) {
         double thresholdNanos = threshold * NANOS;
         long gap = next.atNanos() - latest.atNanos();
-        Beat steps = gap > thresholdNanos * RARE_BEAT ? beat : beat.next(originNanos(next) - originNanos(), gap);
+        HeartbeatInterval steps =
+                gap > thresholdNanos * RARE_BEAT ? beat : beat.next(originNanos(next) - originNanos(), gap);
         if (gap > thresholdNanos) {
             return of(host, next, threshold, steps);
         }
@@ -117,17 +123,17 @@ public record Trend(
                 : Math.min(1, rise * NANOS / (to.atNanos() - from.atNanos()));
     }
 
-    /** Whether this host may lag more by now than the other; of equal ones it is the lower host. */
+    /** Returns whether this host may by now lag more than the other host. In a tie, the host that sorts first wins. */
     boolean isOlderThan(Trend other) {
-        return isFirst(Long.compare(originNanos(), other.originNanos()), other);
+        return sortsBefore(Long.compare(originNanos(), other.originNanos()), other);
     }
 
-    /** Whether this host has the higher load; of equal ones it is the lower host. */
+    /** Returns whether this host has a higher load than the other host. In a tie, the host that sorts first wins. */
     boolean isSteeperThan(Trend other) {
-        return isFirst(Double.compare(other.load, load), other);
+        return sortsBefore(Double.compare(other.load, load), other);
     }
 
-    private boolean isFirst(int order, Trend other) {
+    private boolean sortsBefore(int order, Trend other) {
         return order != 0 ? order < 0 : host.compareTo(other.host) < 0;
     }
 
@@ -135,7 +141,7 @@ public record Trend(
         return growth > 0;
     }
 
-    /** When the newest thing was written that the host has applied for certain. */
+    /** Returns the time up to which the host has certainly applied all writes: the probe time minus the lag. */
     public long originNanos() {
         return originNanos(latest);
     }
@@ -144,12 +150,12 @@ public record Trend(
         return age.atNanos() - (long) (age.value() * NANOS);
     }
 
-    /** The last instant at which the host is known to lag no more than this, in seconds. */
+    /** Returns the last time at which the host's lag is guaranteed to be within the threshold, given in seconds. */
     public long withinUntilNanos(double threshold) {
         return originNanos() + (long) Math.min(threshold * NANOS, LONGEST_NANOS);
     }
 
-    /** The most seconds by which the host can lag at this instant. */
+    /** Returns the host's highest possible lag in seconds, assuming that it has applied nothing since its probe. */
     public double atMost(long nowNanos) {
         return (nowNanos - originNanos()) / NANOS;
     }

@@ -1,7 +1,12 @@
 /**
- * From readings of hosts to one value of a metric. A {@link dev.freno.core.reading.Reading} is what a probe brought
- * back from one host; {@link dev.freno.core.reading.Aggregator} applies the ignore rules and the freshness deadline and
- * yields an {@link dev.freno.core.reading.Aggregate}. Pure: the instant comes in as an argument.
+ * Combines the readings of a store's hosts into one value per metric. A {@link dev.freno.core.reading.Reading} is the
+ * result of probing one host. {@link dev.freno.core.reading.Aggregator} applies the ignore rules and the freshness
+ * deadline, and returns an {@link dev.freno.core.reading.Aggregate}. The package reads no clock: times are passed as
+ * arguments.
+ *
+ * <p>For example, three replicas lag by 0.2 s, 0.4 s and 9 s. The aggregate is 9 s, or 0.4 s if
+ * {@code IgnoreHostsCount} is 1. If the first replica then times out, it uses up that allowance, and the aggregate is 9
+ * s again.
  */
 @NullMarked
 package dev.freno.core.reading;

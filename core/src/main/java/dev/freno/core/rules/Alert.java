@@ -3,11 +3,11 @@ package dev.freno.core.rules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of alerts that hold an app, since the first of them began to fire. When they fire anew, that is another one: so a late word
- * on the end of the old ones ends nothing new.
+ * One firing of a group of monitoring alerts, which throttles an app. If the group fires again later, that is a
+ * different {@code Alert}, so a delayed "resolved" notification cannot lift the newer throttle.
  *
- * @param group names the group: lower-case hexadecimal digits, 32 at most
- * @param sinceMillis by the clock of those who watch
+ * @param group the id of the alert group: at most 32 lower-case hexadecimal digits
+ * @param sinceMillis when the group's first alert began to fire, by the clock of the monitoring system
  */
 public record Alert(String group, long sinceMillis) {
     public Alert {
@@ -16,7 +16,7 @@ public record Alert(String group, long sinceMillis) {
         }
     }
 
-    /** Whether it is the same group, which began to fire earlier. */
+    /** Returns whether this is an earlier firing of the same alert group. */
     boolean isBefore(@Nullable Alert other) {
         return other != null && group.equals(other.group) && sinceMillis < other.sinceMillis;
     }

@@ -10,25 +10,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grammar of app names: parts joined by {@code :}, general to special. {@code batch:archive:users} is governed by
- * rules for itself, else for {@code batch:archive}, else {@code batch}, else {@link #ALL}.
+ * Normalizes app names and resolves their hierarchy. A name consists of parts joined by {@code :}, from general to
+ * specific. {@code batch:archive:users} is governed by its own rules, or else by those of {@code batch:archive}, then
+ * {@code batch}, then {@link #ALL}.
  *
- * <p>Names are compared as people mean them, by {@link #folded}, and shown as they were given.
+ * <p>Names are compared in their {@link #folded} form, and displayed as they were given.
  */
 public final class AppName {
-    /** The name whose rules govern every app that has no rule of its own. */
+    /** The app name whose rules apply to every app that has no more specific rule. */
     public static final String ALL = "all";
 
-    /** The app that freno itself checks as, to learn the health of each metric. */
+    /** The app name that freno uses for its own health checks of each metric. */
     public static final String SELF_CHECK = "freno";
 
-    /** The app that other nodes of a share domain check as. */
+    /** The app name that other freno nodes of a share domain use for their checks. */
     public static final String SHARE_DOMAIN_CHECK = "freno-share-domain";
 
     private static final char SEPARATOR = ':';
     private static final Set<String> INTERNAL = Set.of(SELF_CHECK, SHARE_DOMAIN_CHECK);
 
-    /** Marks for how text is laid out, fillers, and variants of a letter that most letters do not have. */
+    /** Matches invisible Unicode characters: format controls, fillers and variation selectors. */
     private static final Pattern INVISIBLE = Pattern.compile(
             "[\\p{Cf}\\u034f\\u115f\\u1160\\u180b-\\u180f\\u3164\\ufe00-\\ufe0f\\uffa0\\x{e0100}-\\x{e01ef}]+");
 
@@ -37,16 +38,16 @@ public final class AppName {
 
     private AppName() {}
 
-    /** Whether a name is kept for freno's own checks; such an app cannot be throttled. */
+    /** Returns whether an app name is reserved for freno's own checks. Such an app cannot be throttled. */
     public static boolean isInternal(String name) {
         return INTERNAL.contains(folded(name));
     }
 
     /**
-     * What two names have in common that mean the same app: neither case, nor blanks around the parts, nor the way in which
-     * Unicode writes a letter makes another app. {@code " Billing"} and {@code billing} are one.
+     * Normalizes an app name for comparison, ignoring case, white space around the parts, invisible characters and
+     * Unicode variants. For example, {@code " Billing"} becomes {@code billing}.
      *
-     * @return the same object where nothing is to be folded, which costs a look at each letter
+     * @return the argument itself if it is lower-case ASCII without blanks, so that the usual case allocates nothing
      */
     public static String folded(String name) {
         for (int i = 0; i < name.length(); i++) {
@@ -66,12 +67,12 @@ public final class AppName {
                 .replaceAll(found -> found.group().indexOf(SEPARATOR) < 0 ? "" : ":");
     }
 
-    /** The names whose rules may govern an app, the most special first. */
+    /** Returns the names whose rules may apply to an app, from the app's own name up to {@link #ALL}. */
     public static List<String> governing(String app) {
         return Stream.iterate(folded(app), Objects::nonNull, AppName::parentOf).toList();
     }
 
-    /** The next more general name of a folded one, null after {@link #ALL}. */
+    /** Returns the parent of a normalized app name, such as {@code a} for {@code a:b}, or null for {@link #ALL}. */
     static @Nullable String parentOf(String name) {
         if (name.equals(ALL)) {
             return null;

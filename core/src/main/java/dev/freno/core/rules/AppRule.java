@@ -5,40 +5,51 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A rule for an app, on one store or on all. It governs the apps below its name as well, as {@link AppName} has it. */
+/**
+ * A throttle or an exemption for an app, on one store or on all stores. A rule for {@code batch} also applies to
+ * {@code batch:archive}; see {@link AppName}.
+ */
 public sealed interface AppRule extends Rule permits Throttle, Exemption {
-    /** The app it names, not empty. */
+    /** Returns the name of the app that this rule applies to, which is never empty. */
     String app();
 
-    /** The name of the only store it is for, null for all stores. */
+    /** Returns the name of the store that this rule is limited to, or null if it applies to all stores. */
     @Nullable String store();
 
-    /** The alert that holds the app, and that alone ends it; null for what somebody has said. */
+    /** Returns the monitoring alert that created this rule, or null if an operator created it. */
     default @Nullable Alert alert() {
         return null;
     }
 
-    /** Which one of the rules of its kind for this app it is, as {@link Scope} has it. */
+    /**
+     * Returns the store and alert of this rule as one {@link Scope} text, which identifies it among the app's rules.
+     */
     default @Nullable String scope() {
         return new Scope(store(), alert()).text();
     }
 
-    /** Of several rules of a kind in force for one name, the one that weighs most counts. */
+    /** Returns the precedence of this rule: among an app's active rules of one kind, the highest weight wins. */
     double weight();
 
-    /** {@code app}, or {@code app/store} for a rule on one store. An alert has one of its own beside that. */
+    /**
+     * Returns {@code app}, or {@code app/store} for a rule on one store. The key of an alert's rule also names the
+     * alert.
+     */
     @Override
     default String key() {
         String scope = scope();
         return scope == null ? app() : app() + "/" + scope;
     }
 
-    /** The same for people: {@code app} or {@code app/store}. Those of alerts share it with what somebody has said. */
+    /**
+     * Returns the display name, {@code app} or {@code app/store}. The rules of alerts and of an operator can have the
+     * same display name.
+     */
     default String name() {
         return store() == null ? app() : app() + "/" + store();
     }
 
-    /** One rule for each {@link #name}, the one that weighs most, in the order in which they come. */
+    /** Returns the rule with the highest weight for each {@link #name}, in the order of the input. */
     static <T extends AppRule> Collection<T> byName(Collection<T> rules) {
         Map<String, T> byName = new LinkedHashMap<>();
         rules.forEach(rule -> byName.merge(rule.name(), rule, AppRule::heavierOf));
@@ -49,7 +60,7 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
         return one.weight() >= other.weight() ? one : other;
     }
 
-    /** The one that weighs more, the first where both are alike. */
+    /** Returns the rule with the higher weight, or the first rule in a tie. A null argument is ignored. */
     static <T extends AppRule> @Nullable T heavier(@Nullable T one, @Nullable T other) {
         if (one == null || other == null) {
             return one == null ? other : one;

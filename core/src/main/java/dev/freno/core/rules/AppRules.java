@@ -6,12 +6,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of one kind for one app name: at most one for all stores, at most one for each store, and beside them those of alerts.
- * Immutable.
+ * The throttles, or the exemptions, of one app name: at most one rule for all stores, at most one for each store, and
+ * the rules created by alerts. Immutable.
  *
- * @param byScope all but the first, by their {@linkplain AppRule#scope scopes}
- * @param byAlerts of the alerts that hold the app on a store the one that ends last, by store; by an empty name on all stores. Alerts weigh
- *     the same, so a check need look at no other
+ * @param everywhere the operator's rule for all stores; null if there is none
+ * @param byScope all other rules, by {@linkplain AppRule#scope scope}
+ * @param byAlerts for each store, the alert rule that expires last; the empty name stands for all stores. All alert
+ *     rules have the same weight, so a check needs only this one
  */
 record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScope, Map<String, T> byAlerts) {
     static <T extends AppRule> AppRules<T> none() {
@@ -35,22 +36,23 @@ record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScop
         return Map.copyOf(latest);
     }
 
-    /** The active rule that weighs most among the one for all stores and the one for this store. */
-    @Nullable T heaviest(String store, long nowMillis) {
-        T said = AppRule.heavier(
-                active(byScope.isEmpty() ? null : byScope.get(store), nowMillis), active(everywhere, nowMillis));
+    /** Returns the active rule with the highest weight among the rules for this store and those for all stores. */
+    @Nullable T findHeaviest(String store, long nowMillis) {
+        T operatorRule = AppRule.heavier(
+                ifActive(byScope.isEmpty() ? null : byScope.get(store), nowMillis), ifActive(everywhere, nowMillis));
         return byAlerts.isEmpty()
-                ? said
+                ? operatorRule
                 : AppRule.heavier(
-                        said,
-                        AppRule.heavier(active(byAlerts.get(store), nowMillis), active(byAlerts.get(""), nowMillis)));
+                        operatorRule,
+                        AppRule.heavier(
+                                ifActive(byAlerts.get(store), nowMillis), ifActive(byAlerts.get(""), nowMillis)));
     }
 
-    private @Nullable T active(@Nullable T rule, long nowMillis) {
+    private @Nullable T ifActive(@Nullable T rule, long nowMillis) {
         return rule != null && rule.isActiveAt(nowMillis) ? rule : null;
     }
 
-    @Nullable T exact(@Nullable String scope) {
+    @Nullable T findByScope(@Nullable String scope) {
         return scope == null ? everywhere : byScope.get(scope);
     }
 

@@ -3,16 +3,16 @@ package dev.freno.core.rules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rule that lets an app write although the store is behind, for a time.
+ * A temporary rule that lets an app write although a store exceeds its threshold.
  *
- * @param store the name of the only store it is for, null for all stores
- * @param expiry when it ends, never {@link Expiry#NEVER}
+ * @param store the name of the store that the rule is limited to; null for all stores
+ * @param expiry when the exemption ends; never {@link Expiry#NEVER}
  */
 public record Exemption(String app, @Nullable String store, Expiry expiry, RuleOrigin origin) implements AppRule {
-    /** For how long an app is exempt if nobody says for how long. */
+    /** The default duration of an exemption, in minutes. */
     public static final int USUAL_MINUTES = 30;
 
-    /** The longest time; whoever needs more has to decide anew. */
+    /** The maximum duration of an exemption, in minutes. An operator who needs longer must renew the exemption. */
     public static final int LONGEST_MINUTES = 24 * 60;
 
     public Exemption {
@@ -24,7 +24,7 @@ public record Exemption(String app, @Nullable String store, Expiry expiry, RuleO
         }
     }
 
-    /** The one that ends last counts. */
+    /** Returns the expiry time, so that the exemption that ends last wins. */
     @Override
     public double weight() {
         return expiry.epochMillis();

@@ -1,21 +1,21 @@
 package dev.freno.core.rules;
 
 /**
- * The instant from which a rule has no effect any more, or never.
+ * The time at which a rule expires.
  *
  * @param epochMillis wall-clock milliseconds since 1970-01-01T00:00Z; {@link Long#MAX_VALUE} means never
  */
 public record Expiry(long epochMillis) implements Comparable<Expiry> {
-    /** A permanent rule. */
+    /** The expiry of a permanent rule. */
     public static final Expiry NEVER = new Expiry(Long.MAX_VALUE);
 
     private static final long MILLIS_PER_MINUTE = 60_000;
 
     /**
-     * The expiry of a rule proposed now.
+     * Returns the expiry of a rule that is created now with the given time to live.
      *
-     * @param nowMillis the wall clock of the node that proposes the rule
-     * @param ttlMinutes 0 for a permanent rule
+     * @param nowMillis the wall-clock time of the node that proposes the rule
+     * @param ttlMinutes the time to live; 0 for a permanent rule
      */
     public static Expiry afterMinutes(long nowMillis, long ttlMinutes) {
         if (ttlMinutes < 0) {
@@ -30,7 +30,7 @@ public record Expiry(long epochMillis) implements Comparable<Expiry> {
         return epochMillis == Long.MAX_VALUE;
     }
 
-    /** Whether the rule is still in force at this instant of the wall clock. */
+    /** Returns whether the given wall-clock time is before this expiry. */
     public boolean isActiveAt(long nowMillis) {
         return nowMillis < epochMillis;
     }

@@ -1,13 +1,13 @@
 package dev.freno.core.rules;
 
-/** What operators have set, until it ends or they end it. */
+/** A throttle, an exemption or a skipped host. A rule applies until it expires or is removed. */
 public sealed interface Rule permits AppRule, SkippedHost {
-    /** How lists and backends name it among the rules of its kind. */
+    /** Returns the key that identifies this rule among the rules of its kind, in listings and in the backend. */
     String key();
 
     Expiry expiry();
 
-    /** Where the newest command that set it comes from. */
+    /** Returns who last set this rule, and when and why. */
     RuleOrigin origin();
 
     default boolean isActiveAt(long nowMillis) {

@@ -3,25 +3,25 @@ package dev.freno.core.rules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the rules, as it is replicated. The node that proposes a command fixes every instant in it, so that
- * applying it needs no clock; and what could not be applied cannot be made, so that applying it never fails.
+ * A change of the rules, in the form that is replicated to all nodes. The proposing node fills in all times, so
+ * applying a command needs no clock. The constructors reject invalid commands, so applying one never throws.
  */
 public sealed interface RuleCommand {
-    /** Where it comes from. */
+    /** Returns who sent this command, and when and why. */
     RuleOrigin origin();
 
-    /** About an app, on one store or on all. */
+    /** A command that changes the rule of an app, on one store or on all stores. */
     sealed interface OfApp extends RuleCommand {
         String app();
 
         @Nullable String store();
 
-        /** The alert whose rule it is about, null for what somebody has said. */
+        /** Returns the monitoring alert whose rule this command changes, or null for an operator's command. */
         default @Nullable Alert alert() {
             return null;
         }
 
-        /** Which one of the rules for the app it is about, as {@link AppRule#scope} has it. */
+        /** Returns the {@linkplain AppRule#scope scope} that identifies the affected rule among the app's rules. */
         default @Nullable String scope() {
             return new Scope(store(), alert()).text();
         }
@@ -32,14 +32,15 @@ public sealed interface RuleCommand {
     }
 
     /**
-     * Throttles an app. What is null keeps the value of the rule in force for the same app and store when the
-     * command was taken; without one, the ratio is 1 and the expiry {@code defaultExpiry}.
+     * Throttles an app. A null ratio or expiry keeps the value of the active rule for the same app and store. Without
+     * such a rule, the ratio is 1 and the expiry is {@code defaultExpiry}.
      *
-     * @param store the only store it is for, null for all
-     * @param alert the alert that holds the app, with ratio 1 and an expiry; null where somebody says it
-     * @param ratio 0 to 1, or null to keep
-     * @param expiry when the rule ends, or null to keep
-     * @param defaultExpiry when a new rule without an expiry of its own ends
+     * @param store the store that the rule is limited to; null for all stores
+     * @param alert the alert that caused the throttle, which then needs a ratio of 1 and an expiry; null for an
+     *     operator's command
+     * @param ratio the fraction of checks to refuse, from 0 to 1; null keeps the current ratio
+     * @param expiry when the rule ends; null keeps the current expiry
+     * @param defaultExpiry the expiry of a new rule if {@code expiry} is null
      */
     record ThrottleApp(
             String app,
@@ -50,7 +51,7 @@ public sealed interface RuleCommand {
             Expiry defaultExpiry,
             RuleOrigin origin)
             implements OfApp {
-        /** Where somebody says it. */
+        /** Creates an operator's throttle command, which belongs to no alert. */
         public ThrottleApp(
                 String app,
                 @Nullable String store,
@@ -62,7 +63,7 @@ public sealed interface RuleCommand {
         }
 
         public ThrottleApp {
-            demandName(app);
+            requireName(app);
             if (ratio != null && !(ratio >= 0 && ratio <= 1)) {
                 throw new IllegalArgumentException("a ratio is within 0 to 1, not " + ratio);
             }
@@ -76,60 +77,60 @@ public sealed interface RuleCommand {
         }
     }
 
-    /** Removes the rule for exactly this app, store and alert; unknown is fine. */
+    /** Removes the throttle for exactly this app, store and alert. Does nothing if there is no such throttle. */
     record UnthrottleApp(
             String app, @Nullable String store, @Nullable Alert alert, RuleOrigin origin) implements OfApp {
-        /** Of what somebody has said. */
+        /** Creates an operator's unthrottle command, which belongs to no alert. */
         public UnthrottleApp(String app, @Nullable String store, RuleOrigin origin) {
             this(app, store, null, origin);
         }
 
         public UnthrottleApp {
-            demandName(app);
+            requireName(app);
         }
     }
 
     /**
-     * Lets an app write although a store is behind.
+     * Lets an app write although a store exceeds its threshold.
      *
-     * @param store the only store it is for, null for all
-     * @param expiry until when, never for ever
+     * @param store the store that the exemption is limited to; null for all stores
+     * @param expiry when the exemption ends; it cannot be permanent
      */
     record ExemptApp(String app, @Nullable String store, Expiry expiry, RuleOrigin origin) implements OfApp {
         public ExemptApp {
-            demandName(app);
+            requireName(app);
             if (expiry.isPermanent()) {
                 throw new IllegalArgumentException("an exemption ends");
             }
         }
     }
 
-    /** Removes the exemption for exactly this app and store; unknown is fine. */
+    /** Removes the exemption for exactly this app and store. Does nothing if there is no such exemption. */
     record UnexemptApp(String app, @Nullable String store, RuleOrigin origin) implements OfApp {
         public UnexemptApp {
-            demandName(app);
+            requireName(app);
         }
     }
 
     /**
-     * Leaves a host out of every aggregate.
+     * Skips a host, so that checks ignore its metrics.
      *
      * @param host a host name, or {@code host:port}
      */
     record SkipHost(String host, Expiry expiry, RuleOrigin origin) implements OfHost {
         public SkipHost {
-            demandName(host);
+            requireName(host);
         }
     }
 
-    /** Ends the skipping of exactly this host; unknown is fine. */
+    /** Stops skipping exactly this host. Does nothing if the host is not skipped. */
     record RecoverHost(String host, RuleOrigin origin) implements OfHost {
         public RecoverHost {
-            demandName(host);
+            requireName(host);
         }
     }
 
-    /** Forgets rules that had ended at an instant of the proposing node's wall clock; changes no verdict. */
+    /** Deletes the rules that had expired at the given wall-clock time of the proposing node. Affects no check. */
     record DropExpired(long atMillis) implements RuleCommand {
         @Override
         public RuleOrigin origin() {
@@ -137,7 +138,7 @@ public sealed interface RuleCommand {
         }
     }
 
-    private static void demandName(String name) {
+    private static void requireName(String name) {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a command needs the name of an app or a host");
         }

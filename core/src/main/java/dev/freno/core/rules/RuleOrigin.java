@@ -3,45 +3,46 @@ package dev.freno.core.rules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who sent a command, from where, when and why, as far as that is known. A rule keeps the origin of the newest command that
- * set it, so that it can be explained a year later.
+ * Who sent a command, from where, when and why. A rule keeps the origin of the latest command that set it, so that an
+ * operator can still trace the rule a year later.
  *
- * @param who the user, as freno itself has made sure; null where nobody has to log in
- * @param from the client's address, as the node that was asked saw it or a proxy told it; null where it is not known
- * @param atMillis the wall clock of the node that took the command
- * @param reason why, in the words of the one who asked; null where none were given
+ * @param who the authenticated user; null if freno requires no login
+ * @param from the client's address, as seen by the receiving node or reported by a proxy; null if unknown
+ * @param atMillis the wall-clock time of the node that received the command
+ * @param reason the reason that the sender gave; null if none was given
  */
 public record RuleOrigin(
         @Nullable String who,
         @Nullable String from,
         long atMillis,
         @Nullable String reason) {
-    /** The longest name of a user, in characters. */
+    /** The maximum length of a user name, in characters. */
     public static final int MAX_WHO = 128;
 
-    /** The longest address, in characters. */
+    /** The maximum length of a client address, in characters. */
     public static final int MAX_FROM = 64;
 
-    /** The longest reason, in characters. */
+    /** The maximum length of the reason given for a command, in characters. */
     public static final int MAX_REASON = 200;
 
-    /** Of a rule that was set before freno kept origins, or beside it. */
+    /** The origin of a rule that was created by an older version, or written to the backend by another program. */
     public static final RuleOrigin UNKNOWN = at(0);
 
     public RuleOrigin {
-        demandLength("user", who, MAX_WHO);
-        demandLength("address", from, MAX_FROM);
-        demandLength("reason", reason, MAX_REASON);
+        requireMaxLength("user", who, MAX_WHO);
+        requireMaxLength("address", from, MAX_FROM);
+        requireMaxLength("reason", reason, MAX_REASON);
     }
 
-    /** Of which nothing but the instant is known. */
+    /** Returns an origin that records only a time, without a user, address or reason. */
     public static RuleOrigin at(long atMillis) {
         return new RuleOrigin(null, null, atMillis, null);
     }
 
-    private static void demandLength(String what, @Nullable String text, int most) {
-        if (text != null && text.length() > most && text.codePointCount(0, text.length()) > most) {
-            throw new IllegalArgumentException("the " + what + " of a command has more than " + most + " characters");
+    private static void requireMaxLength(String field, @Nullable String text, int maxLength) {
+        if (text != null && text.length() > maxLength && text.codePointCount(0, text.length()) > maxLength) {
+            throw new IllegalArgumentException(
+                    "the " + field + " of a command has more than " + maxLength + " characters");
         }
     }
 }

@@ -16,37 +16,35 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All rules in force on a group, as one value. Looking a rule up costs a few hash look-ups, however many rules there
- * are; applying a command copies one map.
+ * All throttles, exemptions and skipped hosts of a group of freno nodes, as one immutable value. Finding a rule costs a
+ * few hash lookups regardless of the number of rules; applying a command copies one map.
  *
- * <p>Rules are kept under the names that they were given, so that all nodes keep the same, whichever version they run. What is
- * looked up are {@linkplain AppName#folded folded} names: a rule binds its app however that is written.
- *
- * <p>Immutable.
+ * <p>Rules are stored under the names as given, so that nodes of all versions hold identical state. Lookups use
+ * {@linkplain AppName#folded normalized} names, so a rule for {@code Billing} also applies to {@code billing}.
  */
 public final class Rules {
     public static final Rules NONE = of(List.of());
 
-    /** The most throttles a group keeps; a command for one more is refused. */
+    /** The maximum number of throttle rules. A command that would add another is refused. */
     public static final int MAX_THROTTLES = 10_000;
 
     /**
-     * The last places, kept for rules that stop an app wholly: on all stores, with a ratio of 1. Whoever fills the others, by
-     * mistake or not, does not keep an operator from that.
+     * How many of the {@link #MAX_THROTTLES} are reserved for throttles with a ratio of 1 on all stores. An operator
+     * can thus still stop an app after a script has filled the list with other throttles.
      */
     public static final int KEPT_FOR_WHOLE_THROTTLES = 1_000;
 
-    /** The most exemptions a group keeps; a command for one more is refused. */
+    /** The maximum number of exemptions. A command that would add another is refused. */
     public static final int MAX_EXEMPTIONS = 1_000;
 
-    /** The most skipped hosts a group keeps; a command for one more is refused. */
+    /** The maximum number of skipped hosts. A command that would add another is refused. */
     public static final int MAX_SKIPPED_HOSTS = 10_000;
 
     private final RulesByApp<Throttle> throttles;
     private final RulesByApp<Exemption> exemptions;
     private final Map<String, SkippedHost> skippedHosts;
 
-    /** The same by names in lower case: names of hosts have no case. */
+    /** The skipped hosts by lower-case name, because host names are case-insensitive. */
     private final Map<String, List<SkippedHost>> hostsByName;
 
     private Rules(
@@ -61,14 +59,14 @@ public final class Rules {
     }
 
     /**
-     * The outcome of a command.
+     * The result of applying a command to the rules.
      *
-     * @param rules the rules after it; the same object as before where nothing changed
-     * @param refusal why the command was refused and changed nothing, null where it was not
+     * @param rules the rules after the command; the same object as before if nothing changed
+     * @param refusal why the command was refused; null if it was accepted
      */
     public record Change(Rules rules, @Nullable String refusal) {}
 
-    /** Exactly these rules, for restoring a snapshot. */
+    /** Creates a rule set with exactly the given rules, for example from a snapshot. */
     public static Rules of(Collection<? extends Rule> rules) {
         List<Throttle> throttles = new ArrayList<>();
         List<Exemption> exemptions = new ArrayList<>();
@@ -90,111 +88,114 @@ public final class Rules {
     }
 
     /**
-     * The throttle that governs an app on a store: among the active ones of the most specific name that has any, the one of the
-     * highest ratio; null where none is active.
+     * Returns the throttle that applies to an app on a store, or null. The most specific app name with an active
+     * throttle is used, and among that name's throttles the one with the highest ratio.
      *
-     * @param app its folded name
+     * @param app the app's normalized name
      */
     public @Nullable Throttle match(String app, String store, long nowMillis) {
         return match(app, store, store, nowMillis);
     }
 
-    /** The same for a store that has two names: rules for either apply. */
+    /** Returns the throttle that applies to an app on a store with two names, or null. Rules for either name apply. */
     public @Nullable Throttle match(String app, String store, String otherName, long nowMillis) {
         return throttles.match(app, store, otherName, nowMillis);
     }
 
-    /** The exemption that governs an app on a store, found as a throttle is; null where none is active. */
+    /** Returns the active exemption of an app on a store, or null. The most specific app name is used. */
     public @Nullable Exemption exemption(String app, String store, long nowMillis) {
         return exemption(app, store, store, nowMillis);
     }
 
-    /** The same for a store that has two names: rules for either apply. */
+    /** Returns the active exemption of an app on a store with two names, or null. Rules for either name apply. */
     public @Nullable Exemption exemption(String app, String store, String otherName, long nowMillis) {
         return exemptions.match(app, store, otherName, nowMillis);
     }
 
     /**
-     * The commands to propose so that this one also meets rules which are stored under another spelling of the name: the same command for
-     * that spelling, and the end of further rules, which commands that came at the same time can have left. To be asked before a command is proposed, not when it
-     * is applied.
+     * Expands a command into the commands to propose, so that it also reaches rules that are stored under another
+     * spelling of the name, such as {@code Billing} for {@code billing}. The command is rewritten to the stored
+     * spelling, and duplicates that concurrent commands have left are removed. Call this before proposing a command,
+     * not when applying it.
      *
-     * <p>What an alert says concerns the rules of its group alone: a new one takes the place of those that fired before, and the end of one is
-     * also that of those, and not of what has begun to fire since.
+     * <p>The command of an alert affects only rules of the same alert group. A new firing replaces earlier firings.
+     * Resolving a firing also removes earlier firings, but not later ones.
      */
     public List<RuleCommand> commandsFor(RuleCommand command) {
         return switch (command) {
             case RuleCommand.ThrottleApp t
             when t.alert() != null ->
-                // The new rule comes first, so that the app is held all the while.
-                Stream.concat(Stream.of(t), ends(t, old -> old.isBefore(t.alert())))
+                // Add the new rule before removing the old ones, so that the app stays throttled throughout.
+                Stream.concat(Stream.of(t), removeAlertThrottles(t, old -> old.isBefore(t.alert())))
                         .toList();
             case RuleCommand.ThrottleApp t ->
-                commands(
-                        throttles.names(t.app(), t.store(), t.origin().atMillis()),
+                commandsForSpellings(
+                        throttles.storedNames(t.app(), t.store(), t.origin().atMillis()),
                         t::withApp,
                         name -> new RuleCommand.UnthrottleApp(name, t.store(), t.origin()));
             case RuleCommand.UnthrottleApp u
             when u.alert() != null -> {
-                List<RuleCommand> ends = ends(u, old -> old.equals(u.alert()) || old.isBefore(u.alert()))
+                List<RuleCommand> removals = removeAlertThrottles(
+                                u, old -> old.equals(u.alert()) || old.isBefore(u.alert()))
                         .toList();
-                yield ends.isEmpty() ? List.of(u) : ends;
+                yield removals.isEmpty() ? List.of(u) : removals;
             }
             case RuleCommand.UnthrottleApp u -> {
                 Function<String, RuleCommand> end = name -> new RuleCommand.UnthrottleApp(name, u.store(), u.origin());
-                // Whoever frees an app wants it to write, whatever holds it.
+                // An operator who unthrottles an app wants it to write, so remove the throttles of alerts too.
                 yield Stream.concat(
-                                commands(
-                                        throttles.names(
+                                commandsForSpellings(
+                                        throttles.storedNames(
                                                 u.app(), u.store(), u.origin().atMillis()),
                                         end,
                                         end)
                                         .stream(),
-                                ends(u, alert -> true))
+                                removeAlertThrottles(u, alert -> true))
                         .toList();
             }
             case RuleCommand.ExemptApp e ->
-                commands(
-                        exemptions.names(e.app(), e.store(), e.origin().atMillis()),
+                commandsForSpellings(
+                        exemptions.storedNames(e.app(), e.store(), e.origin().atMillis()),
                         name -> new RuleCommand.ExemptApp(name, e.store(), e.expiry(), e.origin()),
                         name -> new RuleCommand.UnexemptApp(name, e.store(), e.origin()));
             case RuleCommand.UnexemptApp u -> {
                 Function<String, RuleCommand> end = name -> new RuleCommand.UnexemptApp(name, u.store(), u.origin());
-                yield commands(exemptions.names(u.app(), u.store(), u.origin().atMillis()), end, end);
+                yield commandsForSpellings(
+                        exemptions.storedNames(u.app(), u.store(), u.origin().atMillis()), end, end);
             }
             case RuleCommand.SkipHost s ->
-                commands(
-                        names(s.host(), s.origin().atMillis()),
+                commandsForSpellings(
+                        storedHostNames(s.host(), s.origin().atMillis()),
                         name -> new RuleCommand.SkipHost(name, s.expiry(), s.origin()),
                         name -> new RuleCommand.RecoverHost(name, s.origin()));
             case RuleCommand.RecoverHost r -> {
                 Function<String, RuleCommand> end = name -> new RuleCommand.RecoverHost(name, r.origin());
-                yield commands(names(r.host(), r.origin().atMillis()), end, end);
+                yield commandsForSpellings(storedHostNames(r.host(), r.origin().atMillis()), end, end);
             }
             case RuleCommand.DropExpired _ -> List.of(command);
         };
     }
 
-    /** The ends of what such alerts hold for the app and store of a command. */
-    private Stream<RuleCommand> ends(RuleCommand.OfApp command, Predicate<Alert> which) {
+    /** Returns commands that remove the throttles of the matching alerts for the command's app and store. */
+    private Stream<RuleCommand> removeAlertThrottles(RuleCommand.OfApp command, Predicate<Alert> which) {
         return throttles
-                .ofAlerts(command.app(), command.store())
+                .findAlertRules(command.app(), command.store())
                 .filter(rule -> rule.alert() != null && which.test(rule.alert()))
                 .map(rule -> new RuleCommand.UnthrottleApp(rule.app(), rule.store(), rule.alert(), command.origin()));
     }
 
     /**
-     * Whether a command of an alert tells people nothing new: it says again what is in force, for the same reason, and only has it end later; or
-     * it ends what is not there.
+     * Returns whether an alert's command is not worth reporting: it only extends an active throttle with the same
+     * reason, or removes a throttle that does not exist.
      */
     public boolean isNoNews(RuleCommand command) {
         return switch (command) {
             case RuleCommand.ThrottleApp t
             when t.alert() != null -> {
-                Throttle known = throttles.exact(t.app(), t.scope());
-                yield known != null
-                        && known.isActiveAt(t.origin().atMillis())
-                        && Objects.equals(known.origin().reason(), t.origin().reason());
+                Throttle current = throttles.findExact(t.app(), t.scope());
+                yield current != null
+                        && current.isActiveAt(t.origin().atMillis())
+                        && Objects.equals(current.origin().reason(), t.origin().reason());
             }
             case RuleCommand.UnthrottleApp u
             when u.alert() != null -> apply(commandsFor(u).getFirst()).rules().equals(this);
@@ -202,7 +203,7 @@ public final class Rules {
         };
     }
 
-    private static List<RuleCommand> commands(
+    private static List<RuleCommand> commandsForSpellings(
             List<String> names, Function<String, RuleCommand> first, Function<String, RuleCommand> others) {
         return Stream.concat(
                         Stream.of(first.apply(names.getFirst())),
@@ -210,7 +211,7 @@ public final class Rules {
                 .toList();
     }
 
-    private List<String> names(String host, long nowMillis) {
+    private List<String> storedHostNames(String host, long nowMillis) {
         List<String> names = hostsByName.getOrDefault(host.toLowerCase(Locale.ROOT), List.of()).stream()
                 .filter(rule -> rule.isActiveAt(nowMillis))
                 .map(SkippedHost::host)
@@ -218,16 +219,16 @@ public final class Rules {
         return names.isEmpty() ? List.of(host) : names;
     }
 
-    /** How many rules are kept, active or not. */
+    /** Returns the number of stored rules, including expired ones. */
     public int size() {
         return throttles.size() + exemptions.size() + skippedHosts.size();
     }
 
-    /** Whether a command, as {@link #commandsFor} gives it, takes one more place. */
+    /** Returns whether a command from {@link #commandsFor} adds a rule, rather than changing or removing one. */
     public boolean takesPlace(RuleCommand command) {
         return switch (command) {
-            case RuleCommand.ThrottleApp t -> throttles.exact(t.app(), t.scope()) == null;
-            case RuleCommand.ExemptApp e -> exemptions.exact(e.app(), e.store()) == null;
+            case RuleCommand.ThrottleApp t -> throttles.findExact(t.app(), t.scope()) == null;
+            case RuleCommand.ExemptApp e -> exemptions.findExact(e.app(), e.store()) == null;
             case RuleCommand.SkipHost s -> !skippedHosts.containsKey(s.host());
             case RuleCommand.UnthrottleApp _,
                     RuleCommand.UnexemptApp _,
@@ -236,12 +237,12 @@ public final class Rules {
         };
     }
 
-    /** Whether a host is left out at this instant, by its name or by {@code host:port}. */
+    /** Returns whether a host is skipped in all stores at the given time, by its name or by {@code host:port}. */
     public boolean isSkipped(InstanceKey host, long nowMillis) {
         return !skippedHosts.isEmpty() && (isSkipped(host.host(), nowMillis) || isSkipped(host.toString(), nowMillis));
     }
 
-    /** The same for a host of a store, where a rule may name that after an {@link SkippedHost#STORE_SIGN}. */
+    /** Returns whether a host is skipped in the given store, by a rule for all stores or for {@code host@store}. */
     public boolean isSkipped(InstanceKey host, String store, long nowMillis) {
         return isSkipped(host, nowMillis)
                 || (!skippedHosts.isEmpty()
@@ -249,12 +250,15 @@ public final class Rules {
                                 || isSkipped(host + SkippedHost.STORE_SIGN + store, nowMillis)));
     }
 
-    /** Whether any host is kept as skipped, active or not. */
+    /** Returns whether any skip-host rule is stored, even an expired one. */
     public boolean skipsHosts() {
         return !skippedHosts.isEmpty();
     }
 
-    /** Whether both have the same skipped hosts. Costs nothing where only throttles differ: they share the map. */
+    /**
+     * Returns whether both rule sets have the same skipped hosts. This is O(1) after a command that changed only
+     * throttles, because the sets then share their map of hosts.
+     */
     public boolean skipsSameHosts(Rules other) {
         return skippedHosts.equals(other.skippedHosts);
     }
@@ -264,81 +268,82 @@ public final class Rules {
                 .anyMatch(host -> host.isActiveAt(nowMillis));
     }
 
-    /** Every throttle kept, active or not, ordered by {@link Throttle#key()}. */
+    /** Returns all throttles, including expired ones, ordered by {@link Throttle#key()}. */
     public List<Throttle> throttles() {
         return throttles.list();
     }
 
-    /** Every exemption kept, active or not, ordered by {@link Exemption#key()}. */
+    /** Returns all exemptions, including expired ones, ordered by {@link Exemption#key()}. */
     public List<Exemption> exemptions() {
         return exemptions.list();
     }
 
-    /** Every skipped host kept, active or not, in the order of names. */
+    /** Returns all skip-host rules, including expired ones, ordered by host name. */
     public List<SkippedHost> skippedHosts() {
         return skippedHosts.values().stream()
                 .sorted(Comparator.comparing(SkippedHost::host))
                 .toList();
     }
 
-    /** The throttles, then the exemptions, then the skipped hosts. */
+    /** Returns all rules: first the throttles, then the exemptions, then the skipped hosts. */
     public List<Rule> all() {
         return Stream.<List<? extends Rule>>of(throttles(), exemptions(), skippedHosts())
                 .<Rule>flatMap(List::stream)
                 .toList();
     }
 
-    private Stream<Rule> unsorted() {
+    private Stream<Rule> streamRules() {
         return Stream.concat(Stream.concat(throttles.all(), exemptions.all()), skippedHosts.values().stream());
     }
 
-    /** Whether there is one for the same app, store and alert, or the same host. */
+    /** Returns whether a rule of the same kind is stored for the same app, store and alert, or for the same host. */
     public boolean has(Rule rule) {
         return switch (rule) {
-            case Throttle throttle -> throttles.exact(throttle.app(), throttle.scope()) != null;
-            case Exemption exemption -> exemptions.exact(exemption.app(), exemption.store()) != null;
+            case Throttle throttle -> throttles.findExact(throttle.app(), throttle.scope()) != null;
+            case Exemption exemption -> exemptions.findExact(exemption.app(), exemption.store()) != null;
             case SkippedHost host -> skippedHosts.containsKey(host.host());
         };
     }
 
-    /** Those whose time was over at this instant, and that later rules have no more. */
+    /** Returns the rules that had expired at the given time and are missing from the later rule set. */
     public List<Rule> expiredIn(Rules later, long nowMillis) {
-        return unsorted()
+        return streamRules()
                 .filter(rule -> !rule.isActiveAt(nowMillis) && !later.has(rule))
                 .sorted(Comparator.comparing(Rule::key))
                 .toList();
     }
 
-    /** The first instant at which something kept here ends, {@link Expiry#NEVER} if nothing does. */
+    /** Returns the earliest expiry of any stored rule, or {@link Expiry#NEVER} if no rule expires. */
     public Expiry firstExpiry() {
-        return unsorted().map(Rule::expiry).min(Expiry::compareTo).orElse(Expiry.NEVER);
+        return streamRules().map(Rule::expiry).min(Expiry::compareTo).orElse(Expiry.NEVER);
     }
 
-    /** Applies a command. Depends on nothing but these rules and the command. */
+    /** Applies a command. The result depends only on these rules and the command, so it is the same on every node. */
     public Change apply(RuleCommand command) {
         return apply(command, KEPT_FOR_WHOLE_THROTTLES);
     }
 
     /**
-     * Applies a command as the freno that wrote it does, so that nothing is refused now that was granted then.
+     * Applies a command with the limits of the freno version that wrote it, so that replaying a log never refuses a
+     * command that was accepted originally.
      *
-     * @param keptForWholeThrottles how many of the last places it keeps for rules that stop an app wholly
+     * @param keptForWholeThrottles that version's value of {@link #KEPT_FOR_WHOLE_THROTTLES}
      */
     public Change apply(RuleCommand command, int keptForWholeThrottles) {
         return switch (command) {
-            case RuleCommand.ThrottleApp throttle -> throttle(throttle, keptForWholeThrottles);
+            case RuleCommand.ThrottleApp throttle -> applyThrottle(throttle, keptForWholeThrottles);
             case RuleCommand.UnthrottleApp unthrottle ->
                 changed(withThrottles(throttles.without(unthrottle.app(), unthrottle.scope())));
             case RuleCommand.ExemptApp exempt ->
                 with(new Exemption(exempt.app(), exempt.store(), exempt.expiry(), exempt.origin()));
             case RuleCommand.UnexemptApp end -> changed(withExemptions(exemptions.without(end.app(), end.store())));
             case RuleCommand.SkipHost skip -> with(new SkippedHost(skip.host(), skip.expiry(), skip.origin()));
-            case RuleCommand.RecoverHost recover -> changed(recover(recover));
+            case RuleCommand.RecoverHost recover -> changed(applyRecoverHost(recover));
             case RuleCommand.DropExpired drop -> changed(activeAt(drop.atMillis()));
         };
     }
 
-    /** These rules and one more, in the place of the one for the same app and store, or the same host. */
+    /** Adds a rule, replacing any rule of the same kind for the same app, store and alert, or for the same host. */
     public Change with(Rule rule) {
         return switch (rule) {
             case Throttle throttle -> withThrottle(throttle, KEPT_FOR_WHOLE_THROTTLES);
@@ -351,40 +356,40 @@ public final class Rules {
         return new Change(rules, null);
     }
 
-    private Change throttle(RuleCommand.ThrottleApp command, int keptForWholeThrottles) {
-        Throttle old = throttles.exact(command.app(), command.scope());
+    private Change applyThrottle(RuleCommand.ThrottleApp command, int keptForWholeThrottles) {
+        Throttle old = throttles.findExact(command.app(), command.scope());
         Throttle inForce = old != null && old.isActiveAt(command.origin().atMillis()) ? old : null;
         Throttle throttle = new Throttle(
                 command.app(),
                 command.store(),
                 command.alert(),
-                firstOf(command.ratio(), inForce == null ? 1.0 : inForce.ratio()),
-                firstOf(command.expiry(), inForce == null ? command.defaultExpiry() : inForce.expiry()),
+                valueOrDefault(command.ratio(), inForce == null ? 1.0 : inForce.ratio()),
+                valueOrDefault(command.expiry(), inForce == null ? command.defaultExpiry() : inForce.expiry()),
                 command.origin());
         return withThrottle(throttle, keptForWholeThrottles);
     }
 
     private Change withThrottle(Throttle throttle, int keptForWholeThrottles) {
-        String refusal = has(throttle) ? null : refusal(throttle, keptForWholeThrottles);
+        String refusal = has(throttle) ? null : checkThrottleLimit(throttle, keptForWholeThrottles);
         return refusal == null ? changed(withThrottles(throttles.with(throttle))) : new Change(this, refusal);
     }
 
-    private @Nullable String refusal(Throttle added, int keptForWholeThrottles) {
+    private @Nullable String checkThrottleLimit(Throttle added, int keptForWholeThrottles) {
         int count = throttles.size();
         if (count >= MAX_THROTTLES) {
             return "there are already " + MAX_THROTTLES + " throttle rules";
         }
-        return added.stopsWholly() || count < MAX_THROTTLES - keptForWholeThrottles
+        return added.stopsAppEverywhere() || count < MAX_THROTTLES - keptForWholeThrottles
                 ? null
                 : "there are already " + count + " throttle rules: the last " + keptForWholeThrottles
                         + " places are for those that stop an app wholly, on all stores and with a ratio of 1";
     }
 
-    private static <T> T firstOf(@Nullable T given, T otherwise) {
+    private static <T> T valueOrDefault(@Nullable T given, T otherwise) {
         return given == null ? otherwise : given;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same object says that nothing changed
+    @SuppressWarnings("ReferenceEquality") // an unchanged rule set is returned as the same object
     private Rules withThrottles(RulesByApp<Throttle> changed) {
         return changed == throttles ? this : new Rules(changed, exemptions, skippedHosts, hostsByName);
     }
@@ -409,7 +414,7 @@ public final class Rules {
         return changed(withHosts(changed));
     }
 
-    private Rules recover(RuleCommand.RecoverHost command) {
+    private Rules applyRecoverHost(RuleCommand.RecoverHost command) {
         if (!skippedHosts.containsKey(command.host())) {
             return this;
         }
@@ -422,7 +427,7 @@ public final class Rules {
         return new Rules(throttles, exemptions, hosts, byName(hosts));
     }
 
-    /** Those whose time is not over at an instant. */
+    /** Returns these rules without the rules that have expired at the given time. */
     public Rules activeAt(long atMillis) {
         if (firstExpiry().isActiveAt(atMillis)) {
             return this;

@@ -13,14 +13,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All rules of one kind for apps. They are kept under the names that they were given, and found by {@linkplain AppName#folded folded}
- * ones.
- *
- * <p>Immutable.
+ * The throttles, or the exemptions, of all apps. Rules are stored under the app names as given, and looked up by
+ * {@linkplain AppName#folded normalized} names. Immutable.
  */
 final class RulesByApp<T extends AppRule> {
     private final Map<String, AppRules<T>> apps;
-    /** The names that are not written as they are folded, by that. Seldom any. */
+    /** Maps a normalized app name to its other stored spellings, such as {@code Billing}. Usually empty. */
     private final Map<String, SortedSet<String>> spellings;
 
     private RulesByApp(Map<String, AppRules<T>> apps, Map<String, SortedSet<String>> spellings) {
@@ -34,15 +32,15 @@ final class RulesByApp<T extends AppRule> {
             apps.put(rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).with(rule));
         }
         Map<String, SortedSet<String>> spellings = new HashMap<>();
-        apps.keySet().forEach(app -> spell(spellings, app, true));
+        apps.keySet().forEach(app -> updateSpellings(spellings, app, true));
         return new RulesByApp<>(Map.copyOf(apps), spellings);
     }
 
-    private static void spell(Map<String, SortedSet<String>> spellings, String app, boolean isThere) {
+    private static void updateSpellings(Map<String, SortedSet<String>> spellings, String app, boolean hasRules) {
         String folded = AppName.folded(app);
         if (!folded.equals(app)) {
             SortedSet<String> names = new TreeSet<>(spellings.getOrDefault(folded, Collections.emptySortedSet()));
-            if (isThere) {
+            if (hasRules) {
                 names.add(app);
             } else {
                 names.remove(app);
@@ -59,27 +57,30 @@ final class RulesByApp<T extends AppRule> {
         return apps.values().stream().mapToInt(AppRules::size).sum();
     }
 
-    /** The rule for exactly this app, as it is written here, and {@linkplain AppRule#scope scope}; active or not. */
-    @Nullable T exact(String app, @Nullable String scope) {
-        AppRules<T> named = apps.get(app);
-        return named == null ? null : named.exact(scope);
+    /**
+     * Returns the rule for exactly this spelling of the app and this {@linkplain AppRule#scope scope}, even if it has
+     * expired.
+     */
+    @Nullable T findExact(String app, @Nullable String scope) {
+        AppRules<T> appRules = apps.get(app);
+        return appRules == null ? null : appRules.findByScope(scope);
     }
 
     /**
-     * The rule that governs an app on a store: among the active rules of the most specific name that has any, the one that weighs
-     * most; null where no rule is active.
+     * Returns the rule that applies to an app on a store, or null. The most specific app name with an active rule is
+     * used, and among that name's rules the one with the highest weight.
      *
-     * @param app its folded name
-     * @param otherName a second name of the store, or the same one again
+     * @param app the app's normalized name
+     * @param otherName a second name of the store, or the same name again
      */
     @Nullable T match(String app, String store, String otherName, long nowMillis) {
         if (apps.isEmpty()) {
             return null;
         }
         for (String name = app; name != null; name = AppName.parentOf(name)) {
-            T found = heaviest(name, store, nowMillis);
+            T found = findHeaviest(name, store, nowMillis);
             if (!otherName.equals(store)) {
-                found = AppRule.heavier(found, heaviest(name, otherName, nowMillis));
+                found = AppRule.heavier(found, findHeaviest(name, otherName, nowMillis));
             }
             if (found != null) {
                 return found;
@@ -88,41 +89,47 @@ final class RulesByApp<T extends AppRule> {
         return null;
     }
 
-    private @Nullable T heaviest(String app, String store, long nowMillis) {
-        T found = written(app, store, nowMillis);
+    private @Nullable T findHeaviest(String app, String store, long nowMillis) {
+        T found = findForSpelling(app, store, nowMillis);
         if (!spellings.isEmpty()) {
             for (String other : spellings.getOrDefault(app, Collections.emptySortedSet())) {
-                found = AppRule.heavier(found, written(other, store, nowMillis));
+                found = AppRule.heavier(found, findForSpelling(other, store, nowMillis));
             }
         }
         return found;
     }
 
-    private @Nullable T written(String app, String store, long nowMillis) {
-        AppRules<T> named = apps.get(app);
-        return named == null ? null : named.heaviest(store, nowMillis);
+    private @Nullable T findForSpelling(String app, String store, long nowMillis) {
+        AppRules<T> appRules = apps.get(app);
+        return appRules == null ? null : appRules.findHeaviest(store, nowMillis);
     }
 
-    /** The rules for a name in all its spellings, always in the same order. */
-    private Stream<AppRules<T>> spelled(String app) {
+    /** Returns the rules of an app under each stored spelling of its name, in a deterministic order. */
+    private Stream<AppRules<T>> rulesOfAllSpellings(String app) {
         String folded = AppName.folded(app);
         return Stream.concat(Stream.of(folded), spellings.getOrDefault(folded, Collections.emptySortedSet()).stream())
                 .flatMap(name -> Stream.ofNullable(apps.get(name)));
     }
 
-    /** What alerts hold for an app in any spelling, on exactly this store, or on all; active or not, in the order of their keys. */
-    Stream<T> ofAlerts(String app, @Nullable String store) {
-        return spelled(app)
+    /**
+     * Returns the rules that alerts have created for an app in any spelling, including expired rules, ordered by key.
+     * The store must match exactly; null selects the rules for all stores.
+     */
+    Stream<T> findAlertRules(String app, @Nullable String store) {
+        return rulesOfAllSpellings(app)
                 .filter(rules -> !rules.byAlerts().isEmpty())
                 .flatMap(AppRules::all)
                 .filter(rule -> rule.alert() != null && Objects.equals(rule.store(), store))
                 .sorted(Comparator.comparing(AppRule::key));
     }
 
-    /** The names that rules in force have for an app on a store, the heaviest first; without any, the one that is given. */
-    List<String> names(String app, @Nullable String store, long nowMillis) {
-        List<String> names = spelled(app)
-                .flatMap(rules -> Stream.ofNullable(rules.exact(store)))
+    /**
+     * Returns the spellings under which an app has active rules for exactly this store, highest weight first. Returns
+     * the given name if there are none.
+     */
+    List<String> storedNames(String app, @Nullable String store, long nowMillis) {
+        List<String> names = rulesOfAllSpellings(app)
+                .flatMap(rules -> Stream.ofNullable(rules.findByScope(store)))
                 .filter(rule -> rule.isActiveAt(nowMillis))
                 .sorted(Comparator.comparingDouble(AppRule::weight).reversed().thenComparing(AppRule::app))
                 .map(AppRule::app)
@@ -134,10 +141,10 @@ final class RulesByApp<T extends AppRule> {
         return with(rule.app(), apps.getOrDefault(rule.app(), AppRules.none()).with(rule));
     }
 
-    /** The same object where there is no such rule. */
+    /** Removes the rule for exactly this app and scope. Returns this object if there is no such rule. */
     RulesByApp<T> without(String app, @Nullable String scope) {
-        AppRules<T> named = apps.get(app);
-        return named == null || named.exact(scope) == null ? this : with(app, named.without(scope));
+        AppRules<T> appRules = apps.get(app);
+        return appRules == null || appRules.findByScope(scope) == null ? this : with(app, appRules.without(scope));
     }
 
     private RulesByApp<T> with(String app, AppRules<T> rules) {
@@ -148,16 +155,16 @@ final class RulesByApp<T extends AppRule> {
         } else {
             changed.remove(app);
         }
-        spell(names, app, rules.size() > 0);
+        updateSpellings(names, app, rules.size() > 0);
         return new RulesByApp<>(changed, names);
     }
 
-    /** In no order. */
+    /** Returns all rules in no particular order. */
     Stream<T> all() {
         return apps.values().stream().flatMap(AppRules::all);
     }
 
-    /** Ordered by {@link AppRule#key()}. */
+    /** Returns all rules ordered by {@link AppRule#key()}. */
     List<T> list() {
         return all().sorted(Comparator.comparing(AppRule::key).thenComparing(AppRule::app))
                 .toList();

@@ -5,17 +5,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What parts the rules of one kind for one app: the store that a rule is limited to, and the alert that holds the app. As a text it stands
- * where older versions have the store alone. No store has a slash in its name, so to them the rule of an alert is one for a store that is
- * not there.
+ * Identifies a rule among the rules of one app, by the store that it is limited to and the alert that created it. The
+ * scope is stored as text in the field where older versions expect a store name. Store names contain no slash, so an
+ * older version reads an alert's rule as a rule for a store that does not exist.
  *
- * @param store null for all stores
- * @param alert null for what somebody has said
+ * @param store the name of the store; null for all stores
+ * @param alert the alert that created the rule; null for an operator's rule
  */
 public record Scope(@Nullable String store, @Nullable Alert alert) {
     private static final Pattern OF_ALERT = Pattern.compile("([^/]*)/alert-([0-9a-f]{1,32})-([0-9a-z]{1,12})");
 
-    /** Of a text that {@link #text} gave, or one that is the name of a store. */
+    /** Parses a scope from the result of {@link #text}, or from a plain store name. */
     public static Scope parse(@Nullable String text) {
         Matcher alert = OF_ALERT.matcher(text == null ? "" : text);
         if (!alert.matches()) {
@@ -27,7 +27,7 @@ public record Scope(@Nullable String store, @Nullable Alert alert) {
                 new Alert(alert.group(2), Long.parseLong(alert.group(3), Character.MAX_RADIX)));
     }
 
-    /** Null for all stores without an alert. */
+    /** Returns the stored form of this scope, which is null for an operator's rule on all stores. */
     public @Nullable String text() {
         return alert == null
                 ? store

@@ -1,10 +1,10 @@
 package dev.freno.core.rules;
 
 /**
- * A host that is left out of every aggregate.
+ * A rule that makes checks ignore the metrics of a host.
  *
- * @param host a host name, or {@code host:port}; either may be followed by {@link #STORE_SIGN} and the name of the only store that
- *     is meant, which is no host of theirs to nodes of older versions
+ * @param host a host name or {@code host:port}, optionally followed by {@link #STORE_SIGN} and the name of the store
+ *     that the rule is limited to. Older versions match no host with such a suffix
  */
 public record SkippedHost(String host, Expiry expiry, RuleOrigin origin) implements Rule {
     public static final String STORE_SIGN = "@";

@@ -3,16 +3,16 @@ package dev.freno.core.rules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rule that refuses an app, wholly or in part, on one store or on all.
+ * A rule that refuses all or a fraction of an app's checks, on one store or on all stores.
  *
- * @param store the name of the only store it is for, null for all stores
- * @param alert the alert that holds the app; null for what somebody has said
- * @param ratio the share of checks it refuses, 0 to 1
+ * @param store the name of the store that the rule is limited to; null for all stores
+ * @param alert the monitoring alert that created the rule; null for an operator's rule
+ * @param ratio the fraction of checks to refuse, from 0 to 1
  */
 public record Throttle(
         String app, @Nullable String store, @Nullable Alert alert, double ratio, Expiry expiry, RuleOrigin origin)
         implements AppRule {
-    /** What somebody has said. */
+    /** Creates an operator's throttle, which belongs to no alert. */
     public Throttle(String app, @Nullable String store, double ratio, Expiry expiry, RuleOrigin origin) {
         this(app, store, null, ratio, expiry, origin);
     }
@@ -29,12 +29,12 @@ public record Throttle(
         }
     }
 
-    /** Whether it refuses all that the app asks, whatever the store. */
-    boolean stopsWholly() {
+    /** Returns whether this is an operator's rule that refuses all checks of the app on all stores. */
+    boolean stopsAppEverywhere() {
         return store == null && alert == null && ratio == 1;
     }
 
-    /** The strictest one counts. */
+    /** Returns the ratio, so that the strictest throttle wins. */
     @Override
     public double weight() {
         return ratio;

@@ -1,14 +1,14 @@
 package dev.freno.core.store;
 
 /**
- * Which hosts of a store may misbehave without turning the store away.
+ * How many failed or lagging hosts a store tolerates without refusing checks.
  *
- * @param hosts how many of the worst hosts are left out, 0 or more
- * @param threshold only values above it are left out; 0 or less means any
- * @param connectFailures whether a host that cannot be connected to is left out for free
+ * @param hosts how many of the worst hosts are ignored, 0 or more
+ * @param threshold only values above this threshold are ignored; with 0 or less, any value can be ignored
+ * @param connectFailures whether unreachable hosts are ignored without counting against {@code hosts}
  */
 public record IgnoreRules(int hosts, double threshold, boolean connectFailures) {
-    /** Every host counts. */
+    /** The rules under which no host is ignored. */
     public static final IgnoreRules NONE = new IgnoreRules(0, 0, false);
 
     public IgnoreRules {

@@ -3,14 +3,17 @@ package dev.freno.core.store;
 import java.util.regex.Pattern;
 
 /**
- * A host of a store: where a server listens, or the name of something else that follows its primary, such as
- * {@code slot.orders}. Ordered by host, then port; that order decides wherever one of several equally bad hosts has to be named.
+ * Identifies a host of a store: the address of a server, or the name of another consumer of the primary's log, such as
+ * {@code slot.orders}. Keys are ordered by host and then port, which breaks ties between equally lagging hosts.
  *
- * @param host a name, an IPv4 address or an IPv6 address without brackets
- * @param port 1 to 65535; {@link #NO_PORT} where nothing listens
+ * @param host a name, an IPv4 address, or an IPv6 address without brackets
+ * @param port 1 to 65535; {@link #NO_PORT} for a consumer without an address
  */
 public record InstanceKey(String host, int port) implements Comparable<InstanceKey> {
-    /** Of a name alone. Not −1, which others may tell of a server by mistake: that is no host. */
+    /**
+     * The port of a key that is only a name, such as a replication slot. It is not −1, because an inventory that
+     * reports port −1 by mistake must be rejected.
+     */
     public static final int NO_PORT = Integer.MIN_VALUE;
 
     private static final int MAX_HOST_LENGTH = 253;
@@ -18,19 +21,19 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
 
     public InstanceKey {
         if (host.length() > MAX_HOST_LENGTH || !isHost(host)) {
-            throw new IllegalArgumentException("'" + shown(host) + "' is not a host name or address");
+            throw new IllegalArgumentException("'" + redactCredentials(host) + "' is not a host name or address");
         }
         if ((port < 1 || port > 65535) && port != NO_PORT) {
             throw new IllegalArgumentException(
-                    "port " + port + " of host '" + shown(host) + "' is not within 1 to 65535");
+                    "port " + port + " of host '" + redactCredentials(host) + "' is not within 1 to 65535");
         }
     }
 
     /**
-     * Reads {@code name}, {@code name:port}, {@code address:port}, {@code [::1]:port}, {@code [::1]} or {@code ::1}.
+     * Parses {@code name}, {@code name:port}, {@code address:port}, {@code [::1]:port}, {@code [::1]} or {@code ::1}.
      *
-     * @param defaultPort used where the text names no port
-     * @throws IllegalArgumentException naming the text, if it is none of these
+     * @param defaultPort used if the text has no port
+     * @throws IllegalArgumentException if the text has none of these forms
      */
     public static InstanceKey parse(String text, int defaultPort) {
         String trimmed = text.strip();
@@ -49,20 +52,21 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
         String rest = end < 0 ? "?" : trimmed.substring(end + 1);
         String host = end < 0 ? "" : trimmed.substring(1, end);
         if (!Ipv6.isAddress(host) || !(rest.isEmpty() || rest.startsWith(":"))) {
-            throw new IllegalArgumentException("'" + shown(text) + "' is not a host, host:port or [IPv6]:port");
+            throw new IllegalArgumentException(
+                    "'" + redactCredentials(text) + "' is not a host, host:port or [IPv6]:port");
         }
         return new InstanceKey(host, rest.isEmpty() ? defaultPort : parsePort(text, rest.substring(1)));
     }
 
-    /** For messages: a host has no account, but who writes one into its place does not want to see its password there. */
-    private static String shown(String text) {
+    /** Removes {@code user:password@} from a mistyped host, so that error messages do not reveal the password. */
+    private static String redactCredentials(String text) {
         int account = text.lastIndexOf('@');
         return account < 0 ? text : "…" + text.substring(account);
     }
 
     private static int parsePort(String text, String port) {
         if (!port.matches("[0-9]{1,5}")) {
-            throw new IllegalArgumentException("'" + shown(text) + "' has no valid port after its colon");
+            throw new IllegalArgumentException("'" + redactCredentials(text) + "' has no valid port after its colon");
         }
         return Integer.parseInt(port);
     }
@@ -77,7 +81,7 @@ public record InstanceKey(String host, int port) implements Comparable<InstanceK
         return byHost != 0 ? byHost : Integer.compare(port, other.port);
     }
 
-    /** {@code host:port}, an IPv6 address in brackets; a name alone is as it is. */
+    /** Returns {@code host:port} with an IPv6 address in brackets, or only the name if there is no port. */
     @Override
     public String toString() {
         if (port == NO_PORT) {

@@ -1,25 +1,28 @@
 package dev.freno.core.store;
 
-/** What the values of a metric are known to be. */
+/** The kind of quantity that a metric measures. */
 public enum Measure {
-    /** A number of anything. */
+    /** A plain number without a known unit. */
     NUMBER,
 
     BYTES,
 
-    /** A part of what there is, where 1 is all of it. */
+    /** A fraction of a capacity, where 1 means full. */
     SHARE,
 
-    /** Seconds of lag that may jump, as those that a server makes up itself. */
+    /** Seconds of lag that the server computes itself, such as {@code Seconds_Behind_Source}. The value can jump. */
     SECONDS,
 
     /**
-     * The age in seconds of the newest thing that a host has applied, such as a heartbeat. It cannot grow faster than the
-     * clock, so that a reading says for how long the lag stays within a threshold.
+     * The age in seconds of the newest write that a host has applied, such as a heartbeat. An age cannot grow faster
+     * than the clock, so one reading guarantees for some time that the lag stays within a threshold.
      */
     AGE;
 
-    /** Whether it is room that is used up until somebody fetches what is there: below its limit that does no harm, however slowly it is used. */
+    /**
+     * Returns whether the metric measures used space, such as retained WAL. Such a metric is harmless below its
+     * threshold, so jobs need not slow down as it approaches the threshold.
+     */
     public boolean fillsUp() {
         return this == BYTES || this == SHARE;
     }

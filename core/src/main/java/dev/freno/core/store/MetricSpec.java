@@ -3,13 +3,15 @@ package dev.freno.core.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One metric of a store: its name, and what is too much. How hosts are asked for it is known to the kind of the store only.
+ * The configuration of one metric of a store, such as its name and threshold. The query belongs to the code for each
+ * kind of database.
  *
- * @param name the metric's name within its store; {@link #DEFAULT_NAME} where the configuration names none
- * @param threshold the highest value at which apps may write, finite, 0 or more, in the metric's unit
- * @param freshnessNanos the age past which a reading says nothing any more, positive
- * @param foresight whether writes are refused already when the lag is about to pass the threshold; only for ages
- * @param watch whether it is judged and shown, and never refuses writes
+ * @param name the metric's name within its store; {@link #DEFAULT_NAME} if the configuration gives none
+ * @param threshold the highest value at which apps may write; finite, 0 or more, in the metric's unit
+ * @param freshnessNanos the age above which a reading is stale; positive
+ * @param foresight whether writes are already refused when the lag is about to exceed the threshold; only for ages
+ * @param ask the servers that the metric is read from
+ * @param watch whether the metric is watch-only: it is evaluated and displayed, but never refuses writes
  */
 public record MetricSpec(
         String name,
@@ -19,42 +21,47 @@ public record MetricSpec(
         boolean foresight,
         Ask ask,
         boolean watch) {
-    /** The metric of a store whose configuration names only a query and a threshold. */
+    /** The name of the metric of a store whose configuration has only a query and a threshold. */
     public static final String DEFAULT_NAME = "default";
 
     public enum Ask {
-        /** Of all hosts that the store lists, whatever they are. */
+        /** The metric is read from all hosts that the store lists, whatever their role. */
         ALL,
-        /** Of those that follow a primary, and of those of which that is not known. */
+        /** The metric is read from the replicas, and from hosts whose role is unknown. */
         REPLICAS,
-        /** Of the primary, also where the store does not list it. */
+        /** The metric is read from the primary, even if the store does not list the primary. */
         PRIMARY,
-        /** The same, with a value for each of those that follow the primary and are no servers of the store. */
+        /**
+         * The metric is read from the primary, and has one value for each of its consumers that freno does not probe
+         * directly, such as a replication slot.
+         */
         FOLLOWERS,
-        /** Of another program than the store's servers. */
+        /** The metric is read from a service other than the store's database servers. */
         ELSEWHERE;
 
         public boolean isPrimary() {
             return this == PRIMARY || this == FOLLOWERS;
         }
 
-        /** Whether there can be several hosts that have it. */
+        /**
+         * Returns whether the metric is read from each of the store's hosts or replicas, rather than from one source.
+         */
         public boolean isOfHosts() {
             return this == ALL || this == REPLICAS;
         }
     }
 
-    /** One that counts. */
+    /** Creates a metric that can refuse writes, as opposed to a watch-only metric. */
     public MetricSpec(String name, double threshold, long freshnessNanos, Measure measure, boolean foresight, Ask ask) {
         this(name, threshold, freshnessNanos, measure, foresight, ask, false);
     }
 
-    /** One that is asked of all hosts. */
+    /** Creates a metric that is read from all hosts of the store. */
     public MetricSpec(String name, double threshold, long freshnessNanos, Measure measure, boolean foresight) {
         this(name, threshold, freshnessNanos, measure, foresight, Ask.ALL);
     }
 
-    /** One of which nothing else is known. */
+    /** Creates a metric that is a plain number without a unit, read from all hosts of the store. */
     public MetricSpec(String name, double threshold, long freshnessNanos) {
         this(name, threshold, freshnessNanos, Measure.NUMBER, false);
     }
@@ -78,7 +85,10 @@ public record MetricSpec(
         return measure == Measure.AGE;
     }
 
-    /** What its values are known to be, for people who look at them: {@code s}, {@code B} for bytes, {@code %} for a share of 1, or null for a number. */
+    /**
+     * Returns the unit to display: {@code s} for seconds, {@code B} for bytes, {@code %} for a fraction of 1, or null
+     * for a plain number.
+     */
     public @Nullable String unit() {
         return switch (measure) {
             case NUMBER -> null;

@@ -4,25 +4,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store as configured: its metrics, and how its hosts become one value each.
+ * The configuration of a store: its metrics, and how the readings of its hosts are combined.
  *
- * @param metrics one or more metrics with distinct names; the first is the one whose threshold a read check replaces
- * @param ignore which hosts may misbehave
- * @param joinGraceNanos for how long a host that appears while the store is served may stay above a threshold, or fail, and
- *     not count; 0 for no grace
- * @param policy what its checks depend on besides its metrics
+ * @param metrics one or more metrics with distinct names; a read check replaces the threshold of the first
+ * @param ignore how many failed or lagging hosts are tolerated
+ * @param joinGraceNanos how long a host that is added to a running store may fail or exceed a threshold without being
+ *     counted; 0 for no grace period
+ * @param policy the settings besides the metrics that affect checks
  */
 public record StoreSpec(
         StoreKey key, List<MetricSpec> metrics, IgnoreRules ignore, long joinGraceNanos, Policy policy) {
     /**
-     * What the checks of a store depend on besides its metrics.
+     * The settings of a store that affect checks besides its metrics.
      *
-     * @param required other stores that have to be fine, too, each by its own thresholds
-     * @param recovery when it takes writes again after it has refused them; null for at once
-     * @param fallback whether it answers for names of its kind that are not configured
+     * @param required other stores that must also be healthy, each by its own thresholds
+     * @param recovery the condition for allowing writes again after a refusal; null allows them at once
+     * @param fallback whether this store answers checks for unconfigured store names of its type
      */
     public record Policy(List<StoreKey> required, @Nullable Recovery recovery, boolean fallback) {
-        /** A store that is judged by its metrics alone. */
+        /** The policy of a store whose checks depend only on its own metrics. */
         public static final Policy NONE = new Policy(List.of(), null, false);
 
         public Policy {
@@ -31,10 +31,10 @@ public record StoreSpec(
     }
 
     /**
-     * For how long a store must be good before it takes writes again.
+     * How long a store must stay healthy after refusing writes before it allows them again.
      *
-     * @param threshold the highest value of its first metric that is good
-     * @param nanos for how long, positive
+     * @param threshold the highest value of the store's first metric that counts as healthy
+     * @param nanos the length of the recovery period; positive
      */
     public record Recovery(double threshold, long nanos) {
         public Recovery {
@@ -44,12 +44,12 @@ public record StoreSpec(
         }
     }
 
-    /** A store that is judged by its metrics alone. */
+    /** Creates a store whose checks depend only on its own metrics. */
     public StoreSpec(StoreKey key, List<MetricSpec> metrics, IgnoreRules ignore, long joinGraceNanos) {
         this(key, metrics, ignore, joinGraceNanos, Policy.NONE);
     }
 
-    /** A store whose hosts have no grace. */
+    /** Creates a store that gives new hosts no grace period. */
     public StoreSpec(StoreKey key, List<MetricSpec> metrics, IgnoreRules ignore) {
         this(key, metrics, ignore, 0);
     }
@@ -67,12 +67,15 @@ public record StoreSpec(
         }
     }
 
-    /** Which hosts may misbehave for a metric: what is configured for several hosts is meant neither for the primary nor for what else has values. */
+    /**
+     * Returns the ignore rules for a metric. The configured rules apply only to metrics that are read from each host or
+     * replica, so that the primary or a replication slot is never ignored.
+     */
     public IgnoreRules ignore(MetricSpec metric) {
         return metric.ask().isOfHosts() ? ignore : IgnoreRules.NONE;
     }
 
-    /** The {@link MetricSpec#unit} of a metric; null also for one that it does not have. */
+    /** Returns the {@link MetricSpec#unit} of the named metric, or null if the store has no such metric. */
     public @Nullable String unit(String metric) {
         return metrics.stream()
                 .filter(spec -> spec.name().equals(metric))

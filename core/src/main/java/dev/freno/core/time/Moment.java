@@ -1,19 +1,19 @@
 package dev.freno.core.time;
 
 /**
- * One reading of both clocks. Ages and deadlines of readings are counted on the monotonic one, the expiry of rules on
- * the wall clock, which all nodes of a group share.
+ * A simultaneous reading of the monotonic clock and the wall clock. The ages and deadlines of readings use the
+ * monotonic clock. The expiry of rules uses the wall clock, which is comparable between nodes.
  *
- * @param nanos monotonic nanoseconds since the node started, 0 or more, so that plain comparison is safe
+ * @param nanos monotonic nanoseconds since the node started; 0 or more, so that plain comparison is safe
  * @param epochMillis wall-clock milliseconds since 1970-01-01T00:00Z
  */
 public record Moment(long nanos, long epochMillis) {
-    /** The same instant moved by a duration, on both clocks. */
+    /** Returns this moment with both clocks advanced by the given duration. */
     public Moment plusNanos(long delta) {
         return new Moment(nanos + delta, epochMillis + delta / 1_000_000);
     }
 
-    /** The wall-clock time at which a monotonic instant was or will be, as seen from this moment. */
+    /** Converts a monotonic time into wall-clock time, using this moment as the reference. */
     public long epochMillisOf(long otherNanos) {
         return epochMillis - Math.floorDiv(nanos - otherNanos, 1_000_000L);
     }

@@ -1,6 +1,6 @@
 package dev.freno.core.time;
 
-/** Where moments come from: the system's clocks in a running node, a script in a test. Thread-safe. */
+/** Supplies the current time: from the system clocks in a running node, or from a script in a test. Thread-safe. */
 @FunctionalInterface
 public interface Moments {
     Moment now();

@@ -92,14 +92,14 @@ class DecisionPropertyTest {
         return new StoreState(spec, aggregates, random.nextInt(8) == 0 ? HOST : null, random.nextInt(8) == 0);
     }
 
-    private static Map<StoreKey, Evidence.Other> anyOthers(RandomGenerator random) {
-        Map<StoreKey, Evidence.Other> others = new HashMap<>();
+    private static Map<StoreKey, Evidence.RequiredStore> anyOthers(RandomGenerator random) {
+        Map<StoreKey, Evidence.RequiredStore> others = new HashMap<>();
         for (StoreKey key : OTHERS) {
             if (random.nextInt(8) > 0) {
                 List<StoreKey> required = random.nextInt(3) == 0 ? List.of(OTHERS.getLast()) : List.of();
                 others.put(
                         key,
-                        new Evidence.Other(
+                        new Evidence.RequiredStore(
                                 anyStore(key.name(), required, random), random.nextBoolean(), random.nextInt(4) > 0));
             }
         }
@@ -184,11 +184,11 @@ class DecisionPropertyTest {
             }
         }
         return store.spec().policy().required().stream().allMatch(key -> {
-            Evidence.Other other = evidence.others().get(key);
+            Evidence.RequiredStore other = evidence.others().get(key);
             if (other == null) {
                 return false;
             }
-            CheckRequest asked = request.about(key.name());
+            CheckRequest asked = request.forStore(key.name());
             boolean isExempt = !request.isRead()
                     && request.origin() != Origin.INTERNAL
                     && asked.exemption(evidence.rules(), NOW.epochMillis()) != null;

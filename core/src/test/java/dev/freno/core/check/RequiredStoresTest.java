@@ -30,7 +30,7 @@ class RequiredStoresTest {
     private static final InstanceKey HOST = new InstanceKey("h", 3306);
     private static final double THRESHOLD = 10;
 
-    private final Map<StoreKey, Evidence.Other> stores = new HashMap<>();
+    private final Map<StoreKey, Evidence.RequiredStore> stores = new HashMap<>();
     private final CountingChance chance = new CountingChance(0.4);
     private Rules rules = Rules.NONE;
 
@@ -51,7 +51,7 @@ class RequiredStoresTest {
                 Stream.of(required).map(RequiredStoresTest::key).toList(), null, false);
         StoreSpec spec = new StoreSpec(key(name), List.of(metric), IgnoreRules.NONE, 0, policy);
         StoreState state = new StoreState(spec, List.of(aggregate)).withRecovering(recovering);
-        stores.put(key(name), new Evidence.Other(state, false, true));
+        stores.put(key(name), new Evidence.RequiredStore(state, false, true));
     }
 
     private static CheckRequest asks(@Nullable Double threshold, boolean lowPriority) {
@@ -59,7 +59,7 @@ class RequiredStoresTest {
     }
 
     private Verdict check(CheckRequest request) {
-        Evidence.Other asked = stores.get(key(request.storeName()));
+        Evidence.RequiredStore asked = stores.get(key(request.storeName()));
         return Decision.decide(
                 request,
                 new Evidence(
@@ -225,7 +225,7 @@ class RequiredStoresTest {
     void decide_whenARequiredStoreIsMarked_lowPriorityWaits() {
         store("orders", 1, "primary");
         store("primary", 1);
-        stores.computeIfPresent(key("primary"), (key, other) -> new Evidence.Other(other.store(), true, true));
+        stores.computeIfPresent(key("primary"), (key, other) -> new Evidence.RequiredStore(other.store(), true, true));
         assertThat(check().allows()).isTrue();
         assertThat(check(asks(null, true))).returns(Reason.LOW_PRIORITY, Verdict::reason);
     }
@@ -234,7 +234,8 @@ class RequiredStoresTest {
     void decide_whenAnotherLeaderFindsARequiredStoreUnhealthy_refuses() {
         store("orders", 1, "primary");
         store("primary", 1);
-        stores.computeIfPresent(key("primary"), (key, other) -> new Evidence.Other(other.store(), false, false));
+        stores.computeIfPresent(
+                key("primary"), (key, other) -> new Evidence.RequiredStore(other.store(), false, false));
         assertThat(check()).returns(Reason.SHARE_DOMAIN, Verdict::reason);
     }
 }

@@ -205,9 +205,9 @@ public final class Checker {
     public static Verdict.Measured verdict(
             StoreState store, Map<StoreKey, StoreState> required, Set<StoreKey> unhealthyElsewhere, Moment now) {
         StoreKey key = store.spec().key();
-        Map<StoreKey, Evidence.Other> others = required.isEmpty() ? Map.of() : new HashMap<>();
+        Map<StoreKey, Evidence.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
         required.forEach((name, other) ->
-                others.put(name, new Evidence.Other(other, false, !unhealthyElsewhere.contains(name))));
+                others.put(name, new Evidence.RequiredStore(other, false, !unhealthyElsewhere.contains(name))));
         Evidence evidence =
                 new Evidence(true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
         // Of a client: freno's own checks overlook the share domain.
@@ -287,12 +287,13 @@ public final class Checker {
                 store == null ? Map.of() : others(store, required, now));
     }
 
-    private Map<StoreKey, Evidence.Other> others(LiveStore store, Map<StoreKey, StoreState> states, Moment now) {
+    private Map<StoreKey, Evidence.RequiredStore> others(
+            LiveStore store, Map<StoreKey, StoreState> states, Moment now) {
         Map<StoreKey, LiveStore> required = stores.required(store);
-        Map<StoreKey, Evidence.Other> others = required.isEmpty() ? Map.of() : new HashMap<>();
+        Map<StoreKey, Evidence.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();
         required.forEach((key, other) -> others.put(
                 key,
-                new Evidence.Other(
+                new Evidence.RequiredStore(
                         states.getOrDefault(key, other.state()),
                         other.isLowPriorityMarked(now.nanos()),
                         stores.isHealthyElsewhere(key, now.nanos()))));

@@ -112,7 +112,7 @@ final class EngineRun implements AutoCloseable {
     private Progress begin(ChangeJob current, Step.Ready ready) throws SQLException {
         wasAccepted = true;
         afterStop = ready.afterStop();
-        hasResumed |= !ready.since().isEmpty();
+        hasResumed |= finishedJobs.isEmpty() && !ready.since().isEmpty();
         return ready.isDone() ? finish(current, ready.tables(), 0) : new Progress.Running("ready, " + afterStop);
     }
 
@@ -156,7 +156,7 @@ final class EngineRun implements AutoCloseable {
         return wasAccepted;
     }
 
-    /** Whether this run has found the checkpoint of an earlier one. */
+    /** Whether this run has found the checkpoint of an earlier one for its first statement. */
     boolean hasResumed() {
         return hasResumed;
     }

@@ -804,6 +804,20 @@ class FailoverTest extends ThreeServers {
                 .isTrue();
     }
 
+    /** The new primary applied its relay log, and seemed to have been reset: checks were refused until a write. */
+    @Test
+    void lag_whenThePrimaryHasCaughtUpWithItsReplica_isKnown() {
+        primary.position = gtids("id9:1-10");
+        one.position = gtids("id9:1-100");
+        store.has(primary).lists(one);
+        for (int applied = 10; applied <= 100; applied += 10) {
+            primary.position = gtids("id9:1-" + applied);
+            store.pass(MOMENT);
+        }
+        store.pass(Duration.ofSeconds(1));
+        assertThat(store.allows()).isTrue();
+    }
+
     /** The binary log of the primary alone had been reset: checks were allowed for a moment after freno started. */
     @Test
     void lag_ofAReplicaThatIsAheadOfItsPrimaryFromTheStart_isNotKnown() {

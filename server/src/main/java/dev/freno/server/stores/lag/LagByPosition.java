@@ -81,7 +81,10 @@ public final class LagByPosition {
         }
 
         boolean isImpossible(PositionClock primary) {
-            return moves > USUAL_MOVES && primary.newestNanos() - sinceNanos > MOMENT_NANOS;
+            // A new primary that was only catching up with its replica ends at the replica's position.
+            return moves > USUAL_MOVES
+                    && primary.newestNanos() - sinceNanos > MOMENT_NANOS
+                    && !primary.newest().covers(applied);
         }
     }
 

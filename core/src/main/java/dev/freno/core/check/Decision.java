@@ -200,7 +200,7 @@ public final class Decision {
         List<Finding> findings = evaluate(request, store, evidence.now().nanos());
         List<MetricSpec> metrics = store.spec().metrics();
         Finding found = decisive(findings, metrics, request.threshold() != null);
-        Finding decisive = found == null ? findings.getFirst().onlyWatched() : found;
+        Finding decisive = found == null ? findings.getFirst().asWatchOnly() : found;
         InstanceKey readOnly = request.isRead() || found == null ? null : store.readOnlyPrimary();
         if (readOnly != null && rank(Reason.READ_ONLY) < rank(decisive.reason())) {
             decisive = new Finding(

@@ -81,7 +81,7 @@ public record Finding(
      * Predicts the peak of a growing lag if all writes stopped now. The peak is infinite if the lag grows by one second
      * per second.
      */
-    public double reaches() {
+    public double predictedPeak() {
         double growth = Math.clamp(load - load(value, threshold), 0, 1);
         return value / (1 - growth);
     }
@@ -91,7 +91,7 @@ public record Finding(
     }
 
     /** Returns this finding for a watch-only metric: the value is kept, but it never refuses a write. */
-    Finding onlyWatched() {
+    Finding asWatchOnly() {
         return new Finding(metric, Reason.OK, value, threshold, host, ageNanos, failure, 0, 0);
     }
 

@@ -219,7 +219,7 @@ public final class Aggregator {
     /** Returns the value that a host contributes to the aggregate, or null if the host is left out, failed or stale. */
     private static @Nullable Value countedValue(HostReading host, long freshnessNanos, long nowNanos) {
         return host.status() == HostStatus.COUNTED
-                        && nowNanos > host.leftOutUntilNanos(freshnessNanos)
+                        && nowNanos > host.uncountedUntilNanos(freshnessNanos)
                         && host.reading() instanceof Value value
                         && nowNanos <= value.atNanos() + freshnessNanos
                 ? value
@@ -240,7 +240,7 @@ public final class Aggregator {
     }
 
     private void addUnlessJoining(HostReading host) {
-        long leftOutUntil = host.leftOutUntilNanos(freshnessNanos);
+        long leftOutUntil = host.uncountedUntilNanos(freshnessNanos);
         if (nowNanos <= leftOutUntil) {
             anyJoining = true;
             reviewAtNanos = Math.min(reviewAtNanos, leftOutUntil + 1);

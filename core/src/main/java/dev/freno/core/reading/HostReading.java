@@ -83,7 +83,7 @@ public record HostReading(
         return switch (status) {
             case JOINING -> Joining.FIRST_HTTP_CHECK;
             case COUNTED -> {
-                boolean left = nowNanos <= leftOutUntilNanos(freshnessNanos);
+                boolean left = nowNanos <= uncountedUntilNanos(freshnessNanos);
                 yield !left ? null : reading == null ? Joining.FIRST_READING : Joining.GRACE;
             }
             case SKIPPED, IGNORED, HTTP_CHECK_404, PRIMARY, ABANDONED -> null;
@@ -91,7 +91,7 @@ public record HostReading(
     }
 
     /** Returns the time until which a new host is left out of the aggregate although its status is {@code COUNTED}. */
-    long leftOutUntilNanos(long freshnessNanos) {
+    long uncountedUntilNanos(long freshnessNanos) {
         return reading == null ? Math.max(graceUntilNanos, sinceNanos + freshnessNanos) : graceUntilNanos;
     }
 }

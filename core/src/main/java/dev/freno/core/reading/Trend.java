@@ -91,7 +91,7 @@ public record Trend(
         double thresholdNanos = threshold * NANOS;
         long gap = next.atNanos() - latest.atNanos();
         HeartbeatInterval steps =
-                gap > thresholdNanos * RARE_BEAT ? beat : beat.next(originNanos(next) - originNanos(), gap);
+                gap > thresholdNanos * RARE_BEAT ? beat : beat.next(appliedUntilNanos(next) - appliedUntilNanos(), gap);
         if (gap > thresholdNanos) {
             return of(host, next, threshold, steps);
         }
@@ -125,7 +125,7 @@ public record Trend(
 
     /** Returns whether this host may by now lag more than the other host. In a tie, the host that sorts first wins. */
     boolean isOlderThan(Trend other) {
-        return sortsBefore(Long.compare(originNanos(), other.originNanos()), other);
+        return sortsBefore(Long.compare(appliedUntilNanos(), other.appliedUntilNanos()), other);
     }
 
     /** Returns whether this host has a higher load than the other host. In a tie, the host that sorts first wins. */
@@ -142,21 +142,21 @@ public record Trend(
     }
 
     /** Returns the time up to which the host has certainly applied all writes: the probe time minus the lag. */
-    public long originNanos() {
-        return originNanos(latest);
+    public long appliedUntilNanos() {
+        return appliedUntilNanos(latest);
     }
 
-    private static long originNanos(Value age) {
+    private static long appliedUntilNanos(Value age) {
         return age.atNanos() - (long) (age.value() * NANOS);
     }
 
     /** Returns the last time at which the host's lag is guaranteed to be within the threshold, given in seconds. */
     public long withinUntilNanos(double threshold) {
-        return originNanos() + (long) Math.min(threshold * NANOS, LONGEST_NANOS);
+        return appliedUntilNanos() + (long) Math.min(threshold * NANOS, LONGEST_NANOS);
     }
 
     /** Returns the host's highest possible lag in seconds, assuming that it has applied nothing since its probe. */
     public double atMost(long nowNanos) {
-        return (nowNanos - originNanos()) / NANOS;
+        return (nowNanos - appliedUntilNanos()) / NANOS;
     }
 }

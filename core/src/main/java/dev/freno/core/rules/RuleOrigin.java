@@ -25,7 +25,7 @@ public record RuleOrigin(
     /** The maximum length of the reason given for a command, in characters. */
     public static final int MAX_REASON = 200;
 
-    /** The origin of a rule that was created by an older version, or written to the backend by another program. */
+    /** The origin of a rule that was stored by an older version, which recorded no origins. */
     public static final RuleOrigin UNKNOWN = at(0);
 
     public RuleOrigin {

@@ -188,7 +188,7 @@ public final class Rules {
      * Returns whether an alert's command is not worth reporting: it only extends an active throttle with the same
      * reason, or removes a throttle that does not exist.
      */
-    public boolean isNoNews(RuleCommand command) {
+    public boolean isRedundantAlertCommand(RuleCommand command) {
         return switch (command) {
             case RuleCommand.ThrottleApp t
             when t.alert() != null -> {
@@ -225,7 +225,7 @@ public final class Rules {
     }
 
     /** Returns whether a command from {@link #commandsFor} adds a rule, rather than changing or removing one. */
-    public boolean takesPlace(RuleCommand command) {
+    public boolean addsRule(RuleCommand command) {
         return switch (command) {
             case RuleCommand.ThrottleApp t -> throttles.findExact(t.app(), t.scope()) == null;
             case RuleCommand.ExemptApp e -> exemptions.findExact(e.app(), e.store()) == null;

@@ -140,7 +140,7 @@ class DecisionTest {
         assertThat(refused).returns(Reason.THRESHOLD_AHEAD, Verdict::reason);
         assertThat(Decision.marksLowPriority(write("a"), refused)).isTrue();
         assertThat(((Verdict.Measured) refused).load()).isCloseTo(1.1, within(0.001));
-        assertThat(((Verdict.Measured) refused).decisive().reaches()).isCloseTo(1.25, within(1e-6));
+        assertThat(((Verdict.Measured) refused).decisive().predictedPeak()).isCloseTo(1.25, within(1e-6));
         assertThat(decideAfter(read(1), store, 0)).returns(Reason.OK, Verdict::reason);
         assertThat(decideAfter(write("a"), lagging(0.5, 0.45, true), 0)).returns(Reason.OK, Verdict::reason);
     }

@@ -313,7 +313,7 @@ class AggregatorPropertyTest {
     private static boolean isWorseOfAges(Aggregate.Collected one, Aggregate.Collected other) {
         return one.oldest() != null
                 && other.oldest() != null
-                && one.oldest().originNanos() <= other.oldest().originNanos()
+                && one.oldest().appliedUntilNanos() <= other.oldest().appliedUntilNanos()
                 && (other.rising() == null
                         || (one.rising() != null
                                 && one.rising().load() >= other.rising().load()));

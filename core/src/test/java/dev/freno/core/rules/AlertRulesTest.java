@@ -111,15 +111,16 @@ class AlertRulesTest {
         Expiry until = new Expiry(LATER + 1);
         Alert alert = new Alert("a1", 10);
         RuleCommand again = new ThrottleApp("archiver", null, alert, 1.0, until, until, origin("alert a1"));
-        assertThat(rules.isNoNews(again)).isFalse();
+        assertThat(rules.isRedundantAlertCommand(again)).isFalse();
         fires("a1", 10, null);
-        assertThat(rules.isNoNews(again)).isTrue();
-        assertThat(rules.isNoNews(new ThrottleApp("archiver", null, alert, 1.0, until, until, origin("alert a1, b2"))))
+        assertThat(rules.isRedundantAlertCommand(again)).isTrue();
+        assertThat(rules.isRedundantAlertCommand(
+                        new ThrottleApp("archiver", null, alert, 1.0, until, until, origin("alert a1, b2"))))
                 .isFalse();
-        assertThat(rules.isNoNews(new UnthrottleApp("archiver", null, alert, origin(null))))
+        assertThat(rules.isRedundantAlertCommand(new UnthrottleApp("archiver", null, alert, origin(null))))
                 .isFalse();
         isOver("a1", 10, null);
-        assertThat(rules.isNoNews(new UnthrottleApp("archiver", null, alert, origin(null))))
+        assertThat(rules.isRedundantAlertCommand(new UnthrottleApp("archiver", null, alert, origin(null))))
                 .isTrue();
     }
 

@@ -357,10 +357,10 @@ class RulesTest {
                         .throttles())
                 .extracting(Throttle::key)
                 .containsExactly("Billing/s");
-        assertThat(rules.takesPlace(
+        assertThat(rules.addsRule(
                         rules.commandsFor(throttle("billing", null, 0.5, null)).getFirst()))
                 .isFalse();
-        assertThat(rules.takesPlace(
+        assertThat(rules.addsRule(
                         rules.commandsFor(throttle("billing", "t", 0.5, null)).getFirst()))
                 .isTrue();
     }

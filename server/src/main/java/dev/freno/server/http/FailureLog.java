@@ -11,10 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs what clients could flood the log with: requests that fail by a bug of ours, and connections that end in disorder. Thread-safe.
+ * A rate-limited log for failures that clients could trigger in bulk: requests that hit a bug in freno, and broken
+ * connections. Thread-safe.
  */
 final class FailureLog {
-    /** Within it, each kind of bug is logged once, and all broken connections in one line. */
+    /** Within this period, each kind of bug is logged once, and all broken connections are summarized in one line. */
     static final Duration WINDOW = Duration.ofMinutes(1);
 
     static final int MAX_KINDS = 100;
@@ -38,7 +39,7 @@ final class FailureLog {
         }
     }
 
-    /** Whether a kind of bug was not logged within the window; from now on it was. */
+    /** Returns whether this kind of bug may be logged now, and if so suppresses it for the next {@link #WINDOW}. */
     synchronized boolean isDue(String kind) {
         long now = moments.now().nanos();
         quietUntil.values().removeIf(until -> until <= now);
@@ -46,16 +47,16 @@ final class FailureLog {
     }
 
     synchronized void connectionBroke(Throwable failure) {
-        String why = why(failure);
+        String why = describeFailure(failure);
         lastBroken = why.substring(0, Math.min(why.length(), MAX_MESSAGE));
         broken++;
     }
 
     /**
-     * Only what the network and TLS report is quoted: messages of the HTTP library have parts of the request in them, among these passwords and
-     * tokens.
+     * Describes why a connection broke. Only network and TLS errors are quoted, because the messages of the HTTP
+     * library contain parts of the request, which may include passwords and tokens.
      */
-    private static String why(Throwable failure) {
+    private static String describeFailure(Throwable failure) {
         Throwable cause =
                 failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;
         return switch (cause) {
@@ -65,7 +66,7 @@ final class FailureLog {
         };
     }
 
-    /** To be called at the end of each window. */
+    /** Logs how many client connections broke since the last call. Call it once per {@link #WINDOW}. */
     synchronized void logBrokenConnections() {
         if (broken > 0) {
             LOG.info(

@@ -26,10 +26,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The HTTP side of a node: listens on one port with some event loops, and answers by the contract. Several may run in
+ * The HTTP server of a freno node, which listens on one port with one or more event loops. Several instances may run in
  * one process.
  *
- * <p>Thread-safe. {@link #start} and {@link #close} return at once; their futures tell when it is done.
+ * <p>Thread-safe. {@link #start} and {@link #close} do not block; their futures complete when the work is done.
  */
 public final class HttpApi {
     /** How many requests an HTTP/2 connection may cancel in 30 s. */
@@ -38,10 +38,13 @@ public final class HttpApi {
     private static final String ANY_IPV6 = "::";
     private static final String ANY_IPV4 = "0.0.0.0";
 
-    /** Vert.x gives one free port to all servers of the same negative number, so each of ours takes its own. */
+    /**
+     * Makes negative port numbers unique, because Vert.x gives the same free port to all servers that use the same
+     * negative number.
+     */
     private static final AtomicInteger FREE_PORTS = new AtomicInteger();
 
-    /** So many bytes there may be of messages about alerts that are not answered yet. */
+    /** The total number of bytes that the bodies of unanswered alert webhooks may occupy. */
     private static final int MAX_LARGE_BODIES = 16 << 20;
 
     private static final int PROCESSORS_PER_LOOP = 4;
@@ -78,11 +81,11 @@ public final class HttpApi {
     }
 
     /**
-     * Listens where the configuration says; once.
+     * Starts listening on the configured address. Call it only once.
      *
-     * @param port 0 lets the system choose one
+     * @param port the port; 0 lets the operating system choose one
      * @param eventLoops how many event loops share the port, 1 or more
-     * @return the port; fails where it is taken
+     * @return the actual port; fails if the port is in use
      */
     public Future<Integer> start(int port, int eventLoops) {
         WebSettings web = parts.config().web();
@@ -92,7 +95,7 @@ public final class HttpApi {
                 .setMaxInitialLineLength(limits.maxLine())
                 .setMaxHeaderSize(limits.maxHeaders())
                 .setHandle100ContinueAutomatically(true)
-                // A proxy cancels the checks of all who break off, on a connection that it shares with others.
+                // A proxy multiplexes many clients on one connection, and resets a stream for each that gives up.
                 .setHttp2RstFloodMaxRstFramePerWindow(RESETS)
                 .setInitialSettings(new Http2Settings()
                         .setMaxConcurrentStreams(HttpLimits.STREAMS_PER_CONNECTION)
@@ -103,12 +106,12 @@ public final class HttpApi {
             try {
                 ServerTls tls = new ServerTls(web.tls());
                 tls.configure(options);
-                // The loops share the certificate, as they share the port.
+                // All event loops share the server's certificate, so updating one loop is enough.
                 vertx.setPeriodic(
-                        ServerTls.LOOK.toMillis(),
-                        timer -> vertx.executeBlocking(tls::look).onSuccess(changed -> {
+                        ServerTls.POLL_INTERVAL.toMillis(),
+                        timer -> vertx.executeBlocking(tls::reloadIfChanged).onSuccess(changed -> {
                             if (changed != null) {
-                                loops.getFirst().renew(changed);
+                                loops.getFirst().replaceCertificate(changed);
                             }
                         }));
             } catch (PemException e) {
@@ -127,8 +130,8 @@ public final class HttpApi {
     }
 
     /**
-     * How many event loops suit a machine. One answers more checks than most fleets ask; a second takes the requests that
-     * the first would have read and written together with others, and each check then costs more.
+     * Returns the default number of event loops for a machine. One loop handles more checks than most fleets send.
+     * Further loops raise the CPU cost per check, because fewer requests are read and written in one batch.
      */
     public static int defaultLoops(int processors) {
         return Math.clamp(processors / PROCESSORS_PER_LOOP, 1, MAX_DEFAULT_LOOPS);
@@ -143,34 +146,34 @@ public final class HttpApi {
         }
     }
 
-    /** All that it answers; more can be added before it listens. */
+    /** Returns the route table, to which features can add routes before the server starts. */
     public RouteTable routes() {
         return routes;
     }
 
-    /** The way to the other nodes of the group. */
+    /** Returns the client that sends requests to the other nodes of the group. */
     public OtherNodes others() {
         return others;
     }
 
-    /** The room for what clients have not read yet. */
+    /** Returns the memory budget for response bodies that clients have not read yet. */
     public UnsentBytes unsent() {
         return unsent;
     }
 
-    /** The port that is listened on, 0 before {@link #start} has succeeded. */
+    /** Returns the port that the server listens on, or 0 before {@link #start} has succeeded. */
     public int port() {
         return loops.isEmpty() ? 0 : loops.getFirst().port();
     }
 
     /**
-     * Stops accepting, finishes what is in flight, and closes every connection, within the limits' drain time and a
-     * little; idempotent.
+     * Stops accepting connections, lets running requests finish for up to {@link HttpLimits#drain}, and closes all
+     * connections. Idempotent.
      */
     public Future<Void> close() {
         waiting.close();
         forwarder.endWaits();
-        // What is under way to the leader until the drain has ended is given up.
+        // Requests that are still being forwarded to the leader after the drain period are abandoned.
         return Future.join(loops.stream().map(HttpLoop::stopGracefully).toList())
                 .onComplete(drained -> {
                     forwarder.close();

@@ -1,22 +1,20 @@
 package dev.freno.server.http;
 
-import dev.freno.server.http.wire.Clients;
+import dev.freno.server.http.wire.ClientConnections;
 import java.time.Duration;
 
 /**
- * What a client may take of the node.
+ * The timeouts and size limits that protect the HTTP server from slow or excessive clients. Immutable.
  *
- * <p>Immutable.
- *
- * @param firstRequest within which time of connecting the first request's head must be complete
- * @param nextRequest within which time of the last request's head the next must be complete; answers that the client
- *     does not read, and bodies that it does not finish, count as silence
- * @param maxLine the longest request line, in bytes
- * @param maxHeaders the longest headers, in bytes
- * @param maxBody the longest request body that is read, and thrown away
- * @param maxConnections how many connections there may be, on all event loops together; beyond that the most silent are closed.
- *     There may be a quarter as many open requests by HTTP/2
- * @param drain how long a graceful stop waits for requests in flight
+ * @param firstRequest the time after connecting within which the headers of the first request must arrive
+ * @param nextRequest the time after a request's headers within which the next request's headers must arrive. Unread
+ *     responses and unfinished bodies do not extend it
+ * @param maxLine the maximum length of the request line, in bytes
+ * @param maxHeaders the maximum size of the headers, in bytes
+ * @param maxBody the maximum size of a request body that is read and discarded, in bytes
+ * @param maxConnections the maximum number of connections on all event loops together; beyond it, the idlest are
+ *     closed. A quarter as many HTTP/2 requests may be open
+ * @param drain how long a graceful stop waits for running requests
  */
 public record HttpLimits(
         Duration firstRequest,
@@ -26,15 +24,15 @@ public record HttpLimits(
         int maxBody,
         int maxConnections,
         Duration drain) {
-    /** What a connection takes that is idle, with room to spare. */
+    /** A generous estimate of the heap memory that one idle connection uses, in bytes. */
     private static final int BYTES_PER_CONNECTION = 16 << 10;
 
-    /** For each connection that there may be, so much may be kept of requests that are not complete yet. */
+    /** The buffer budget for incomplete requests, in bytes per allowed connection. */
     private static final int HELD_PER_CONNECTION = 4 << 10;
 
     private static final int CONNECTIONS_PER_STREAM = 4;
 
-    /** The limits of a running node. */
+    /** The HTTP limits used in production; tests use smaller ones. */
     public static final HttpLimits DEFAULT = new HttpLimits(
             Duration.ofSeconds(10),
             Duration.ofSeconds(75),
@@ -44,7 +42,7 @@ public record HttpLimits(
             connections(Runtime.getRuntime().maxMemory()),
             Duration.ofSeconds(2));
 
-    /** How many requests may be open at a time on a connection by HTTP/2. */
+    /** The maximum number of concurrent requests on one HTTP/2 connection. */
     static final int STREAMS_PER_CONNECTION = 100;
 
     private static final int SWEEPS_PER_FIRST_REQUEST = 10;
@@ -53,16 +51,16 @@ public record HttpLimits(
         return Math.clamp(heapBytes / BYTES_PER_CONNECTION, 1_000, 50_000);
     }
 
-    /** How often connections are looked over. */
+    /** Returns how often connections are checked for idle timeouts. */
     Duration sweepInterval() {
         return firstRequest.dividedBy(SWEEPS_PER_FIRST_REQUEST);
     }
 
-    /** What the clients of one event loop may take, where so many share the port. */
-    Clients.Limits clients(int loops) {
+    /** Returns one event loop's share of the connection limits, if the given number of loops share the port. */
+    ClientConnections.Limits clients(int loops) {
         int share = Math.max(1, maxConnections / loops);
         int sweepsForNext = Math.toIntExact(nextRequest.dividedBy(sweepInterval()));
-        return new Clients.Limits(
+        return new ClientConnections.Limits(
                 SWEEPS_PER_FIRST_REQUEST,
                 sweepsForNext,
                 share,

@@ -13,8 +13,8 @@ import dev.freno.server.http.check.FastCheckTransport;
 import dev.freno.server.http.nodes.NodeProtocol;
 import dev.freno.server.http.nodes.RequestContext;
 import dev.freno.server.http.wire.Answer;
-import dev.freno.server.http.wire.Clients;
-import dev.freno.server.http.wire.Clients.Client;
+import dev.freno.server.http.wire.ClientConnections;
+import dev.freno.server.http.wire.ClientConnections.Client;
 import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.http.wire.RequestBody;
@@ -44,16 +44,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the event loops that share the port: takes requests, has them answered, and guards the node against clients
- * that send too much, too slowly, or do not read. Confined to its loop but for {@link #stopGracefully} and {@link
- * #port}.
+ * One of the event loops that share the HTTP port. It accepts and dispatches requests, and protects the node from
+ * clients that send too much, send too slowly, or do not read. Confined to its event loop, except for
+ * {@link #stopGracefully} and {@link #port}.
  */
 final class HttpLoop extends VerticleBase {
-    /** As Vert.x names it. */
+    /** The name under which Vert.x adds its HTTP/1 decoder to the Netty pipeline. */
     private static final String HTTP1_DECODER = "httpDecoder";
 
     /**
-     * The target that Netty gives a request whose first line cannot be read. If there is another, a header is wrong.
+     * The URI that Netty substitutes if it cannot parse the request line. An invalid request with any other URI has a
+     * malformed header.
      */
     private static final String UNREAD = "/bad-request";
 
@@ -62,14 +63,14 @@ final class HttpLoop extends VerticleBase {
     private final TrustedProxies proxies;
     private final Moments moments;
     private final HttpMeters meters;
-    private final Clients clients;
-    private final Callers callers;
+    private final ClientConnections clients;
+    private final RequestAuthenticator callers;
     private final CheckFlow checks;
     private final CheckAnswers answers = new CheckAnswers();
     private final FastCheckHandler.Loop fastChecks;
     private volatile @Nullable HttpServer server;
 
-    /** With the options of a server that so many loops share. */
+    /** Creates one of {@code loops} event loops that share the same server options. */
     HttpLoop(HttpApi api, HttpServerOptions options, int loops) {
         this.api = api;
         this.options = options;
@@ -78,8 +79,8 @@ final class HttpLoop extends VerticleBase {
         this.proxies = parts.config().proxies();
         this.moments = parts.moments();
         this.meters = parts.counters().http();
-        this.clients = new Clients(limits.clients(loops), meters, api.failures::connectionBroke);
-        this.callers = new Callers(parts.access(), api.nodes, parts.events());
+        this.clients = new ClientConnections(limits.clients(loops), meters, api.failures::connectionBroke);
+        this.callers = new RequestAuthenticator(parts.access(), api.nodes, parts.events());
         this.checks = new CheckFlow(parts, api.waiting, api.forwarder);
         this.fastChecks =
                 new FastCheckHandler.Loop(parts, answers, clients, Math.min(limits.maxLine(), limits.maxHeaders()));
@@ -88,14 +89,14 @@ final class HttpLoop extends VerticleBase {
     @Override
     public Future<?> start() {
         HttpServer created = vertx.createHttpServer(options);
-        created.connectionHandler(this::opened);
+        created.connectionHandler(this::onOpened);
         created.exceptionHandler(api.failures::connectionBroke);
         created.requestHandler(this::handle);
-        created.invalidRequestHandler(this::refuse);
+        created.invalidRequestHandler(this::rejectInvalidRequest);
         server = created;
         FastCheckTransport transport = FastCheckTransport.of(vertx);
         if (transport != null) {
-            transport.register(options.getPort(), eventLoop(), this::accepted);
+            transport.register(options.getPort(), eventLoop(), this::onAccepted);
         }
         sweepLater();
         return created.listen();
@@ -105,7 +106,10 @@ final class HttpLoop extends VerticleBase {
         return ((ContextInternal) context).nettyEventLoop();
     }
 
-    /** After a pause, a periodic timer fires many times in a row and would close healthy connections. */
+    /**
+     * Schedules the next sweep for idle connections. A periodic timer is not used: after a process pause it would fire
+     * many times in a row and close healthy connections.
+     */
     private void sweepLater() {
         vertx.setTimer(api.limits.sweepInterval().toMillis(), id -> {
             sweepLater();
@@ -113,8 +117,8 @@ final class HttpLoop extends VerticleBase {
         });
     }
 
-    /** A connection is there, and Vert.x has put nothing into it yet. */
-    private void accepted(Channel connection) {
+    /** Sets up a newly accepted connection, before Vert.x adds its own handlers to the pipeline. */
+    private void onAccepted(Channel connection) {
         if (!options.isSsl()) {
             connection.pipeline().addFirst(new FastCheckHandler(fastChecks, connection));
         } else {
@@ -122,8 +126,8 @@ final class HttpLoop extends VerticleBase {
         }
     }
 
-    /** A connection has sent something, or is encrypted from now on. */
-    private void opened(HttpConnection connection) {
+    /** Sets up a connection once it has sent its first bytes or completed the TLS handshake. */
+    private void onOpened(HttpConnection connection) {
         clients.opened(connection);
         ChannelPipeline pipeline = ((ConnectionBase) connection).channel().pipeline();
         if (options.isSsl() && FastCheckTransport.of(vertx) != null && pipeline.get(HTTP1_DECODER) != null) {
@@ -136,15 +140,15 @@ final class HttpLoop extends VerticleBase {
         return listening == null ? 0 : listening.actualPort();
     }
 
-    /** Connections that begin from now on see another certificate. */
-    void renew(ServerSSLOptions tls) {
+    /** Replaces the TLS certificate for new connections. */
+    void replaceCertificate(ServerSSLOptions tls) {
         HttpServer listening = server;
         if (listening != null) {
             listening.updateSSLOptions(tls, true).onFailure(api.failures::requestFailed);
         }
     }
 
-    /** Stops accepting, lets requests in flight finish within the limit, closes all connections. */
+    /** Stops accepting connections, lets running requests finish within the drain time, and closes all connections. */
     Future<Void> stopGracefully() {
         HttpServer listening = server;
         if (listening == null) {
@@ -171,39 +175,39 @@ final class HttpLoop extends VerticleBase {
         RequestContext context = new RequestContext(
                 request, body, client, api.parts.access().identities().anonymous(), proxies);
         if (request.response().writeQueueFull()) {
-            // The client asks on without reading: it gets no further answer until it does.
+            // The client sends requests without reading the responses, so wait until it has read them.
             request.response().drainHandler(drained -> serve(context));
         } else {
             serve(context);
         }
     }
 
-    /** Finds out who asks, and answers those who may. */
+    /** Authenticates the sender of a request, and answers the request if the sender is authorized. */
     private void serve(RequestContext context) {
         HttpServerRequest request = context.request();
-        begin(request);
+        putCommonHeaders(request);
         try {
-            // RFC 9112, 3.2.
+            // RFC 9112, section 3.2, requires exactly one Host header.
             if (request.version() == HttpVersion.HTTP_1_1
                     && request.headers().getAll(HttpHeaders.HOST).size() != 1) {
                 throw Rejected.badInput("a request of HTTP/1.1 needs one Host header");
             }
             String target = TargetText.originForm(request.uri());
-            // What begins like a check takes no look at the routes.
+            // Checks skip the route lookup, because they all need the same access level.
             AccessLevel needed = target.startsWith(CheckTarget.CHECK) ? AccessLevel.ASK : api.routes.level(target);
-            callers.find(context, needed)
+            callers.authenticate(context, needed)
                     .onSuccess(caller -> answer(context.by(caller), target, needed))
                     .onFailure(failure -> {
                         callers.loginRefused(context, failure);
-                        fail(request, failure);
+                        sendError(request, failure);
                     });
         } catch (Rejected | RuntimeException failure) {
-            fail(request, failure);
+            sendError(request, failure);
         }
     }
 
-    /** What all answers have; files say themselves that they may be kept. */
-    private HttpServerResponse begin(HttpServerRequest request) {
+    /** Sets the headers that all responses have. Handlers of static files override {@code Cache-Control}. */
+    private HttpServerResponse putCommonHeaders(HttpServerRequest request) {
         return request.response()
                 .putHeader(HttpHeaders.DATE, answers.date(moments.now()))
                 .putHeader(HttpHeaders.CACHE_CONTROL, Answer.NO_STORE);
@@ -211,26 +215,26 @@ final class HttpLoop extends VerticleBase {
 
     private void answer(RequestContext context, String target, AccessLevel needed) {
         HttpServerRequest request = context.request();
-        boolean asks = HttpMethod.GET.equals(request.method()) || HttpMethod.HEAD.equals(request.method());
+        boolean isGetOrHead = HttpMethod.GET.equals(request.method()) || HttpMethod.HEAD.equals(request.method());
         Future<Answer> answer;
         try {
-            Callers.admit(context.caller(), needed);
-            CheckRequest check = asks ? CheckTarget.parse(target) : null;
+            RequestAuthenticator.authorize(context.caller(), needed);
+            CheckRequest check = isGetOrHead ? CheckTarget.parse(target) : null;
             if (check == null) {
                 boolean isCommand = needed.compareTo(AccessLevel.OPERATE) >= 0;
-                answer = api.routes.answer(target, context).onSuccess(whole -> {
+                answer = api.routes.answer(target, context).onSuccess(response -> {
                     if (isCommand) {
-                        write(request, whole); // small, and nothing else says that the command was carried out
+                        write(request, response); // bypass the memory budget: the client must learn the outcome
                     } else {
-                        send(request, whole);
+                        send(request, response);
                     }
                 });
             } else {
                 context.requireApp(check.app());
                 answer = checks.answer(check, CheckTarget.waitTime(target), context)
-                        .map(whole -> {
-                            write(request, whole);
-                            return whole;
+                        .map(response -> {
+                            write(request, response);
+                            return response;
                         });
             }
         } catch (Rejected | RuntimeException failure) {
@@ -238,13 +242,13 @@ final class HttpLoop extends VerticleBase {
         }
         answer.onFailure(failure -> {
             callers.requestRefused(context, needed, failure);
-            fail(request, failure);
+            sendError(request, failure);
         });
     }
 
-    private void fail(HttpServerRequest request, Throwable failure) {
+    private void sendError(HttpServerRequest request, Throwable failure) {
         if (failure instanceof Rejected rejected) {
-            NodeProtocol.tellWhetherLeading(request, api.parts.group().isLeading(), api.parts.group());
+            NodeProtocol.putLeadershipHeader(request, api.parts.group().isLeading(), api.parts.group());
             send(request, rejected.answer());
             return;
         }
@@ -256,8 +260,8 @@ final class HttpLoop extends VerticleBase {
     }
 
     /**
-     * Sends an answer if there is room for what clients have not read yet. Checks need none: they are small, and come
-     * first.
+     * Sends a response if it fits into the memory budget for unread responses, and otherwise status 503. Responses to
+     * checks bypass this budget, because they are small and have priority.
      */
     private void send(HttpServerRequest request, Answer answer) {
         Buffer body = HttpMethod.HEAD.equals(request.method()) ? null : answer.body();
@@ -282,8 +286,8 @@ final class HttpLoop extends VerticleBase {
         return answer.sendTo(request);
     }
 
-    /** What is no HTTP request at all, or too long. The connection cannot be used any more. */
-    private void refuse(HttpServerRequest request) {
+    /** Rejects a request that is not valid HTTP or is too long, and closes the connection. */
+    private void rejectInvalidRequest(HttpServerRequest request) {
         Answer answer =
                 switch (request.decoderResult().cause()) {
                     case TooLongHttpLineException line ->
@@ -302,7 +306,7 @@ final class HttpLoop extends VerticleBase {
                                         + " Windows line ends has one at its end");
                     case null, default -> Answer.general(HttpResponseStatus.BAD_REQUEST.code(), "not an HTTP request");
                 };
-        begin(request).putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+        putCommonHeaders(request).putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         send(request, answer);
         request.connection().close();
     }

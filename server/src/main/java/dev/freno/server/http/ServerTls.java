@@ -21,12 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's certificate, and the authorities that it believes about its clients, from files that may change while it serves.
- * Thread-safe; reading blocks.
+ * Loads the node's TLS certificate and the CA for client certificates, and reloads them when their files change.
+ * Thread-safe; reading the files blocks.
  */
 final class ServerTls {
-    /** How often the files are looked at. Those that have changed are read once they have stayed the same for as long. */
-    static final Duration LOOK = Duration.ofSeconds(2);
+    /**
+     * How often the certificate files are polled. A changed file is read once it has been stable for one more interval.
+     */
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
     private static final String TLS_1_2 = "TLSv1.2";
@@ -38,7 +40,7 @@ final class ServerTls {
     private Map<Path, FileStamp> seen;
     private Map<Path, FileStamp> read;
 
-    /** Reads the files. */
+    /** Reads the certificate, the private key and the client CA from their files. */
     ServerTls(WebTls settings) throws PemException {
         this.settings = settings;
         this.files = Stream.of(settings.certificate(), settings.key(), settings.clientCa())
@@ -46,10 +48,10 @@ final class ServerTls {
                 .toList();
         this.read = FileStamp.of(files);
         this.seen = read;
-        this.atStart = options();
+        this.atStart = loadOptions();
     }
 
-    /** Has a server that is still to listen speak TLS. */
+    /** Enables TLS in the options of a server that has not started yet. */
     HttpServerOptions configure(HttpServerOptions server) {
         return server.setSsl(true)
                 .setUseAlpn(true)
@@ -59,7 +61,7 @@ final class ServerTls {
                 .setClientAuth(atStart.getClientAuth());
     }
 
-    private ServerSSLOptions options() throws PemException {
+    private ServerSSLOptions loadOptions() throws PemException {
         return new ServerSSLOptions()
                 .setUseAlpn(true)
                 .setEnabledSecureTransportProtocols(
@@ -68,7 +70,7 @@ final class ServerTls {
                             case TLS13 -> Set.of(TLS_1_3);
                         })
                 .setKeyCertOptions(KeyCertOptions.wrap(PemFiles.keys(settings.certificate(), settings.key())))
-                .setTrustOptions(trust())
+                .setTrustOptions(loadTrustOptions())
                 .setClientAuth(
                         switch (settings.clients()) {
                             case NO_CERTIFICATE -> ClientAuth.NONE;
@@ -77,13 +79,16 @@ final class ServerTls {
                         });
     }
 
-    private @Nullable TrustOptions trust() throws PemException {
+    private @Nullable TrustOptions loadTrustOptions() throws PemException {
         Path authorities = settings.clientCa();
         return authorities == null ? null : TrustOptions.wrap(PemFiles.trust(authorities));
     }
 
-    /** What new connections are to see from now on; null where the files have not changed, or cannot be used. */
-    synchronized @Nullable ServerSSLOptions look() {
+    /**
+     * Reloads the certificate files if they have changed. Returns the TLS options for new connections, or null if the
+     * files are unchanged or invalid.
+     */
+    synchronized @Nullable ServerSSLOptions reloadIfChanged() {
         Map<Path, FileStamp> before = seen;
         seen = FileStamp.of(files);
         if (!seen.equals(before) || seen.equals(read)) {
@@ -91,7 +96,7 @@ final class ServerTls {
         }
         read = seen;
         try {
-            ServerSSLOptions changed = options();
+            ServerSSLOptions changed = loadOptions();
             LOG.info("clients see the certificate in {} as it is now", settings.certificate());
             return changed;
         } catch (PemException e) {

@@ -1,9 +1,11 @@
 /**
- * The HTTP contract: routes, status codes, bodies. The only area that knows status codes; it turns verdicts and results
- * of commands into them, and decides nothing itself.
+ * The HTTP API: routes, status codes and bodies. It converts verdicts and command results into responses, but decides
+ * no check itself.
  *
- * <p>This package has the server: {@link dev.freno.server.http.HttpApi} and its event loops, which share the port. {@code check}
- * answers checks, {@code routes} all else, {@code nodes} asks other nodes for both, and {@code wire} is what all of them use.
+ * <p>This package contains the server: {@link dev.freno.server.http.HttpApi} and its event loops, which share the port.
+ * For example, an event loop passes {@code GET /check/archive/mysql/main1} to the package {@code check}, and
+ * {@code POST /throttle-app/archive} to {@code routes}. On a follower, both use {@code nodes} to forward the request to
+ * the leader. {@code wire} contains their common helpers for connections, parameters and responses.
  */
 @NullMarked
 package dev.freno.server.http;

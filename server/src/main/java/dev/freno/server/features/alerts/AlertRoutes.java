@@ -101,7 +101,7 @@ public final class AlertRoutes {
     }
 
     private RuleCommand command(Call call) throws Rejected {
-        String app = Parameters.foreignApp(call.parameter("app"), "throttled");
+        String app = Parameters.nonInternalApp(call.parameter("app"), "throttled");
         String store = store(call.query(STORE));
         String time = call.query(FOR);
         Duration held = time == null ? USUAL : time(time);

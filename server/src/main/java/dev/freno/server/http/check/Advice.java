@@ -9,16 +9,16 @@ import dev.freno.server.stores.report.StoreReport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a refusal means and what to do about it: for explanations, and for {@code docs/messages.md}, whose tables come
- * from here. Commands and names are in backticks.
+ * The cause of a refused check and its remedy. It is shown in explanations, and the tables of {@code docs/messages.md}
+ * are generated from it. Commands and names are in backticks.
  *
- * @param cause empty if there is none
+ * @param cause why the check was refused; empty if it was allowed
  */
 public record Advice(String cause, String remedy) {
     /**
-     * For a verdict that refuses; null for one that allows.
+     * Returns the advice for a refused check, or null if the check was allowed.
      *
-     * @param store whose verdict it is; null if there is no such store
+     * @param store the report of the checked store; null if there is no such store
      */
     public static @Nullable Advice of(Verdict verdict, @Nullable StoreReport store) {
         if (verdict.allows()) {
@@ -39,7 +39,7 @@ public record Advice(String cause, String remedy) {
         return new Advice(cause.sentence(), cause.remedy());
     }
 
-    /** As it is shown in a terminal. */
+    /** Returns the remedy for display in a terminal, with quotes instead of backticks. */
     public String plainRemedy() {
         return remedy.replace('`', '\'');
     }

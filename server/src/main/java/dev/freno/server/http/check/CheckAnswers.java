@@ -23,25 +23,32 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Answers to plain checks, as bytes that are the same as what Vert.x writes. Confined to an event loop. */
+/**
+ * Builds and caches the raw HTTP responses of {@link FastCheckHandler}, byte for byte as Vert.x would write them.
+ * Confined to one event loop.
+ */
 public final class CheckAnswers {
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.ENGLISH);
     private static final long MILLIS_PER_SECOND = 1000;
 
-    /** The answers to HEAD of this second. Connections share them. */
-    private final Map<Head, ByteBuf> heads = new HashMap<>();
+    /** The cached responses to HEAD for the current second, shared by all connections of the event loop. */
+    private final Map<HeaderKey, ByteBuf> heads = new HashMap<>();
 
     private long epochSecond = Long.MIN_VALUE;
     private CharSequence date = "";
-    private @Nullable Last last;
+    private @Nullable CachedResponse last;
 
-    private record Head(HttpResponseStatus status, int retryAfter) {}
+    private record HeaderKey(HttpResponseStatus status, int retryAfter) {}
 
-    /** The answer to GET about a store without others; {@code finding} has its age in milliseconds. */
-    private record Last(Head head, String type, String name, Reason reason, Finding finding, ByteBuf answer) {}
+    /**
+     * The most recent response to GET for a store with one metric and no required stores. The age in {@code finding} is
+     * in milliseconds.
+     */
+    private record CachedResponse(
+            HeaderKey head, String type, String name, Reason reason, Finding finding, ByteBuf answer) {}
 
-    /** The value of the {@code Date} header, which RFC 9110 demands; made once a second. */
+    /** Returns the value of the {@code Date} header, which RFC 9110 requires. It is formatted once a second. */
     public CharSequence date(Moment now) {
         long second = Math.floorDiv(now.epochMillis(), MILLIS_PER_SECOND);
         if (second != epochSecond) {
@@ -54,16 +61,16 @@ public final class CheckAnswers {
     }
 
     /**
-     * An answer to be written once.
+     * Returns the response to a check, as a buffer that may be written once.
      *
-     * @param retryAfter the seconds after which the client had best ask again, 0 where it is allowed
-     * @param check what was decided, which is about another store where that stands in for the one that was asked about; null for HEAD
+     * @param retryAfter the value of the {@code Retry-After} header in seconds; 0 omits the header
+     * @param check the check that was decided, which names the fallback store if that store answered; null for HEAD
      */
     ByteBuf of(Verdict verdict, int retryAfter, @Nullable CheckRequest check, Moment now, ByteBufAllocator buffers) {
-        CharSequence today = date(now);
+        CharSequence dateHeader = date(now);
         HttpResponseStatus status = VerdictText.status(verdict);
-        Head kind = new Head(status, retryAfter);
-        ByteBuf head = heads.computeIfAbsent(kind, missing -> head(missing, today));
+        HeaderKey kind = new HeaderKey(status, retryAfter);
+        ByteBuf head = heads.computeIfAbsent(kind, missing -> head(missing, dateHeader));
         if (check == null) {
             return head.retainedDuplicate();
         }
@@ -72,27 +79,26 @@ public final class CheckAnswers {
                 || measured.required() != null) {
             return withBody(head, VerdictText.body(status.code(), verdict, check), buffers);
         }
-        // Busy stores are asked about many times before the age of their value is another millisecond: the answer is
-        // the same until then.
+        // A busy store gets many checks per millisecond, and the response is the same until AgeMillis changes.
         Finding finding = measured.decisive().withAge(VerdictText.ageMillis(measured.decisive()));
-        Last known = last;
-        if (known == null
-                || !known.head.equals(kind)
-                || !known.name.equals(check.storeName())
-                || !known.type.equals(check.storeType())
-                || known.reason != measured.reason()
-                || !known.finding.equals(finding)) {
-            forgetLast();
+        CachedResponse cached = last;
+        if (cached == null
+                || !cached.head.equals(kind)
+                || !cached.name.equals(check.storeName())
+                || !cached.type.equals(check.storeType())
+                || cached.reason != measured.reason()
+                || !cached.finding.equals(finding)) {
+            releaseCachedResponse();
             ByteBuf answer = withBody(head, VerdictText.body(status.code(), verdict, check), buffers);
-            known = new Last(kind, check.storeType(), check.storeName(), measured.reason(), finding, answer);
-            last = known;
+            cached = new CachedResponse(kind, check.storeType(), check.storeName(), measured.reason(), finding, answer);
+            last = cached;
         }
-        return known.answer.retainedDuplicate();
+        return cached.answer.retainedDuplicate();
     }
 
     private static ByteBuf withBody(ByteBuf head, Buffer body, ByteBufAllocator buffers) {
         String length = "content-length: " + body.length() + "\r\n\r\n";
-        // In place of the empty line at the end of the head.
+        // Content-Length replaces the empty line at the end of the cached headers.
         int headers = head.readableBytes() - 2;
         int size = headers + length.length() + body.length();
         return buffers.directBuffer(size, size)
@@ -101,29 +107,29 @@ public final class CheckAnswers {
                 .writeBytes(((BufferInternal) body).getByteBuf(), 0, body.length());
     }
 
-    private static ByteBuf head(Head head, CharSequence date) {
+    private static ByteBuf head(HeaderKey head, CharSequence date) {
         String text = "HTTP/1.1 " + head.status().code() + ' ' + head.status().reasonPhrase() + "\r\ndate: " + date
                 + "\r\ncache-control: " + Answer.NO_STORE + "\r\ncontent-type: " + Answer.JSON + "\r\n"
                 + (head.retryAfter() == 0 ? "" : "retry-after: " + head.retryAfter() + "\r\n") + "\r\n";
-        // Without room behind it, as all that is kept: TLS would gather what follows there, in memory that connections
-        // share.
+        // Cached buffers must have no spare capacity, or the TLS handler would append later writes to this memory,
+        // which connections share.
         ByteBuf bytes = Unpooled.directBuffer(text.length(), text.length());
         ByteBufUtil.writeAscii(bytes, text);
         return bytes;
     }
 
-    /** Gives the buffers back; what is being written stays until it is. */
+    /** Releases the cached buffers. A response that is still being written keeps its own reference. */
     public void close() {
         heads.values().forEach(ByteBuf::release);
         heads.clear();
-        forgetLast();
+        releaseCachedResponse();
     }
 
-    private void forgetLast() {
-        Last known = last;
+    private void releaseCachedResponse() {
+        CachedResponse cached = last;
         last = null;
-        if (known != null) {
-            known.answer.release();
+        if (cached != null) {
+            cached.answer.release();
         }
     }
 }

@@ -28,10 +28,10 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The way of a check that came through Vert.x, from the question to the answer: {@link #answer} has its steps. Plain
- * checks for which nothing has to be waited take a shorter way to the same answer, in {@link FastCheckHandler}.
+ * Answers a check that arrives through Vert.x, including waiting for permission and forwarding to the leader.
+ * {@link FastCheckHandler} is a shortcut to the same answer for simple checks that need not wait.
  *
- * <p>Confined to an event loop.
+ * <p>Confined to one event loop.
  */
 public final class CheckFlow {
     private static final Future<Answer> NOBODY_WAITS = Future.succeededFuture(Answer.NOBODY_WAITS);
@@ -42,7 +42,7 @@ public final class CheckFlow {
     private final Forwarder forwarder;
     private final CheckTimer timer;
 
-    /** Of one event loop; {@code waiting} and {@code forwarder} are shared by all of the node. */
+    /** Creates the flow for one event loop. All loops of the node share {@code waiting} and {@code forwarder}. */
     public CheckFlow(NodeParts node, WaitingChecks waiting, Forwarder forwarder) {
         this.node = node;
         this.checker = node.checker();
@@ -52,10 +52,11 @@ public final class CheckFlow {
     }
 
     /**
-     * Answers a check, now or within a bounded time.
+     * Answers a check, at once or within a bounded time.
      *
-     * @param wait how much longer it may take until it is allowed
-     * @return fails with {@link Rejected} where the leader cannot be asked this, else by a bug alone
+     * @param wait how long the client is willing to wait for the check to be allowed
+     * @return fails with {@link Rejected} if the request is too long to be forwarded to the leader, and otherwise only
+     *     because of a bug
      */
     public Future<Answer> answer(CheckRequest request, Duration wait, RequestContext context) {
         CheckRequest check = checker.resolved(request);
@@ -64,62 +65,62 @@ public final class CheckFlow {
             long begun = timer.begin();
             return answer(check, checker.draw(), untilNanos, false, context).onSuccess(done -> timer.end(begun));
         }
-        context.client().waits();
+        context.client().beginWait();
         return answer(check, checker.draw(), untilNanos, false, context)
-                .onComplete(done -> context.client().goesOn());
+                .onComplete(done -> context.client().endWait());
     }
 
     /**
-     * The steps of a check.
+     * Decides a check locally, and forwards it to the leader if this node is not the leader.
      *
-     * @param draw the one that it has, however often it is decided
-     * @param untilNanos the end of the client's wait for a yes; the time of arrival if it does not wait
-     * @param wasPassed whether the leader was to be asked before
+     * @param draw the check's random number for throttle ratios, which stays the same if the check is decided again
+     * @param untilNanos when the client stops waiting for permission; the time of arrival if the client does not wait
+     * @param wasForwarded whether forwarding of this check has already been attempted
      */
     private Future<Answer> answer(
-            CheckRequest check, RandomGenerator draw, long untilNanos, boolean wasPassed, RequestContext context) {
+            CheckRequest check, RandomGenerator draw, long untilNanos, boolean wasForwarded, RequestContext context) {
         HttpServerRequest request = context.request();
         ContextInternal loop = ((HttpServerRequestInternal) request).context();
 
-        Consumer<Runnable> waits = end -> loop.execute(() -> {
+        Consumer<Runnable> onWait = end -> loop.execute(() -> {
             if (context.isOver()) {
                 end.run();
             } else {
                 request.response().closeHandler(gone -> end.run());
-                NodeProtocol.promiseAnswer(request);
+                NodeProtocol.sendEarlyHints(request);
             }
         });
         CompletionStage<Verdict> decided =
-                waiting.answer(check, draw, context.sender().client(), untilNanos, waits);
+                waiting.answer(check, draw, context.sender().client(), untilNanos, onWait);
         return Future.fromCompletionStage(decided, loop).compose(verdict -> {
             if (context.isOver()) {
                 return NOBODY_WAITS;
             }
             long nowNanos = checker.now().nanos();
             Duration rest = Duration.ofNanos(Math.max(0, untilNanos - nowNanos));
-            // Another leader is asked again only if this node came to lead meanwhile and leads no more.
+            // A second forwarding happens only if this node gained and lost leadership in the meantime.
             boolean isLate = nowNanos >= untilNanos + Forwarder.ELECTION.toNanos() / 2;
-            if (!(verdict instanceof Verdict.NoLeader) || !forwarder.passesOn(request) || (wasPassed && isLate)) {
-                return Future.succeededFuture(tell(check, verdict, context));
+            if (!(verdict instanceof Verdict.NoLeader) || !forwarder.mayForward(request) || (wasForwarded && isLate)) {
+                return Future.succeededFuture(recordAndRespond(check, verdict, context));
             }
             return forwarder
                     .pass(AccessLevel.ASK, TargetText.originForm(request.uri()), rest, context)
                     .compose(result -> context.isOver()
                             ? NOBODY_WAITS
                             : switch (result) {
-                                case Result.Answered leaders -> Future.succeededFuture(leaders.answer());
+                                case Result.Answered answered -> Future.succeededFuture(answered.answer());
                                 case Result.LeadsHere _ -> answer(check, draw, untilNanos, true, context);
                                 case Result.NoLeader _, Result.Busy _, Result.Unknown _ ->
-                                    Future.succeededFuture(tell(check, verdict, context));
+                                    Future.succeededFuture(recordAndRespond(check, verdict, context));
                             });
         });
     }
 
     /**
-     * Counts the check, remembers who asked, and puts the verdict into an answer; {@link FastCheckHandler} does the
-     * same in its way.
+     * Counts the check, records its app as recently seen, and builds the response. {@link FastCheckHandler} has its own
+     * version of these steps.
      */
-    private Answer tell(CheckRequest check, Verdict verdict, RequestContext context) {
+    private Answer recordAndRespond(CheckRequest check, Verdict verdict, RequestContext context) {
         HttpServerRequest request = context.request();
         boolean isHead = HttpMethod.HEAD.equals(request.method());
         boolean wantsLoad = CheckTarget.wantsLoad(request.uri());
@@ -134,9 +135,9 @@ public final class CheckFlow {
         }
         boolean leads = !(verdict instanceof Verdict.NoLeader);
         if (!leads) {
-            forwarder.nameLeader(request);
+            forwarder.putLeaderHeader(request);
         }
-        NodeProtocol.tellWhetherLeading(request, leads, node.group());
+        NodeProtocol.putLeadershipHeader(request, leads, node.group());
 
         Map<CharSequence, String> headers = new LinkedHashMap<>();
         int retryAfter = checker.retryAfter(check, verdict, now);
@@ -146,7 +147,7 @@ public final class CheckFlow {
         if (wantsLoad && verdict instanceof Verdict.Measured measured && measured.hasLoad()) {
             headers.put(NodeProtocol.LOAD, Double.toString(measured.load()));
         } else if (wantsLoad && verdict instanceof Verdict.Exempt) {
-            // As the body has it: an app that is exempt need not mind the store's load.
+            // An exempt app need not slow down, so its load is 0, as in the body.
             headers.put(NodeProtocol.LOAD, "0.0");
         }
         int status = VerdictText.status(verdict).code();

@@ -9,13 +9,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the target of a check: {@code /check/:app/:storeType/:storeName} and its three variants.
+ * Parses the URL of a check: {@code /check/:app/:storeType/:storeName} and its three variants.
  *
- * <p>The app alone may be empty: {@code /check//mysql/main1} asks for nobody, which the contract answers with "no app
- * indicated". Any other empty segment is a double or trailing slash, and no such path exists.
+ * <p>Only the app may be empty: {@code /check//mysql/main1} is answered with "no app indicated". Any other empty
+ * segment is a double or trailing slash, and such a path is not found.
  */
 public final class CheckTarget {
-    /** What the path of each check begins with. */
+    /** The common prefix of the paths of all checks. */
     public static final String CHECK = "/check";
 
     private static final String WAIT = "wait";
@@ -24,10 +24,10 @@ public final class CheckTarget {
     private CheckTarget() {}
 
     /**
-     * The check that a target asks for, null where it asks for something else.
+     * Parses a request target into a check, or returns null if the target is not a check.
      *
      * @param target the path and query as sent
-     * @throws Rejected where it is a check and something in it is wrong
+     * @throws Rejected if the target is a check with an invalid parameter
      */
     public static @Nullable CheckRequest parse(String target) throws Rejected {
         if (!target.startsWith(CHECK)) {
@@ -67,20 +67,25 @@ public final class CheckTarget {
         }
     }
 
-    /** How long the client waits for the check to be allowed; zero where it does not say. */
+    /** Returns the {@code wait} parameter: how long the client waits for the check to be allowed. Zero if absent. */
     public static Duration waitTime(String target) throws Rejected {
         String wait = TargetText.query(target, TargetText.pathEnd(target), WAIT);
         return wait == null ? Duration.ZERO : Parameters.waitTime(wait, WaitingChecks.LONGEST);
     }
 
-    /** Whether the client wants more than an answer at once: to wait for it, be it for nonsense, or to know the load. */
-    static boolean wantsMore(String target) throws Rejected {
+    /**
+     * Returns whether the query has a {@code wait} or {@code load} parameter, valid or not, which rules out the fast
+     * path.
+     */
+    static boolean hasWaitOrLoad(String target) throws Rejected {
         int end = TargetText.pathEnd(target);
         return end < target.length()
                 && (TargetText.queryText(target, end, WAIT) != null || TargetText.queryText(target, end, LOAD) != null);
     }
 
-    /** Whether the client wants to know the load, which only a body has else. */
+    /**
+     * Returns whether the query has the {@code load} parameter, which asks for the store's load in a response header.
+     */
     static boolean wantsLoad(String target) {
         int end = TargetText.pathEnd(target);
         try {

@@ -4,13 +4,14 @@ import dev.freno.core.time.Moments;
 import dev.freno.server.counters.Latency;
 
 /**
- * Times one in {@link #EVERY} checks, so that the others read no clock for it. Confined to an event loop.
+ * Samples the latency of one in {@link #EVERY} checks, to avoid reading the clock for the rest. Confined to one event
+ * loop.
  */
 final class CheckTimer {
-    /** Of so many checks one is timed, the first among them. */
+    /** The sampling interval: the latency of the first check, and then of every 64th, is measured. */
     static final int EVERY = 64;
 
-    /** The beginning of a check that is not timed. */
+    /** The start time that {@link #begin} returns for a check whose latency is not sampled. */
     static final long NOT_TIMED = -1;
 
     private final Latency latency;
@@ -22,7 +23,7 @@ final class CheckTimer {
         this.moments = moments;
     }
 
-    /** When this check began, in monotonic nanoseconds, or {@link #NOT_TIMED}. */
+    /** Returns the start time of a check in monotonic nanoseconds, or {@link #NOT_TIMED} if it is not sampled. */
     long begin() {
         if (--untilNext > 0) {
             return NOT_TIMED;
@@ -31,14 +32,16 @@ final class CheckTimer {
         return moments.now().nanos();
     }
 
-    /** What began then is no check, or is answered elsewhere: the next one is timed in its place. */
+    /**
+     * Cancels the measurement of a request that is not a check or is answered elsewhere, and samples the next instead.
+     */
     void cancel(long begunNanos) {
         if (begunNanos != NOT_TIMED) {
             untilNext = 1;
         }
     }
 
-    /** A check has been answered that began then; no matter if it is not timed. */
+    /** Records the latency of an answered check. Does nothing if the check was not sampled. */
     void end(long begunNanos) {
         if (begunNanos != NOT_TIMED) {
             latency.record(moments.now().nanos() - begunNanos);

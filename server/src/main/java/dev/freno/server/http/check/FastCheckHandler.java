@@ -7,8 +7,8 @@ import dev.freno.server.access.AccessControl.Identities;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.counters.CheckCounters;
-import dev.freno.server.http.wire.Clients;
-import dev.freno.server.http.wire.Clients.Client;
+import dev.freno.server.http.wire.ClientConnections;
+import dev.freno.server.http.wire.ClientConnections.Client;
 import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.stores.check.Checker;
@@ -28,21 +28,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands ahead of Vert.x in a connection: answers plain checks right from the bytes, with the bytes that Vert.x would have sent.
+ * A Netty handler in front of Vert.x that answers simple checks directly from the request bytes, with the same bytes
+ * that Vert.x would send.
  *
- * <p>It is there from the first byte on, and removes itself once and for good, as soon as the client sends anything but
- * whole plain checks that can be answered on the spot. The invariant: <em>every byte that came in belongs either to a
- * request that was answered here, whole and in order, or to Vert.x, which gets all bytes from the first on that were not
- * answered, unchanged.</em> No request is seen by both, none by neither, and Vert.x writes nothing before all that was
- * answered here is written. So this class need not understand HTTP, but only recognise what it answers: reading less is
- * slower, never wrong.
+ * <p>The handler sees a connection from its first byte. It removes itself permanently as soon as the client sends
+ * anything other than a complete {@link PlainCheck} that can be answered at once. The invariant: <em>every received
+ * byte either belongs to a request that was answered here, completely and in order, or goes to Vert.x unchanged.</em>
+ * No request is seen by both or by neither, and all responses from here are written before Vert.x writes any. This
+ * class therefore need not understand all of HTTP: a request that it does not recognize is only slower.
  *
  * <p>Confined to the event loop of its connection.
  */
 public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     private static final long MILLIS_PER_SECOND = 1000;
 
-    /** An empty line ahead of a request means nothing, but it tells Vert.x that a first HTTP/2 preface is not to come. */
+    /**
+     * Passed to Vert.x at the handover. HTTP/1.1 ignores an empty line before a request, but it stops Vert.x from
+     * accepting an HTTP/2 preface in the middle of the connection.
+     */
     private static final ByteBuf EMPTY_LINE = Unpooled.unreleasableBuffer(
             Unpooled.wrappedBuffer("\r\n".getBytes(StandardCharsets.US_ASCII)).asReadOnly());
 
@@ -53,23 +56,23 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     private boolean unsent;
     private long begunNanos = CheckTimer.NOT_TIMED;
 
-    /** The last check, with what need not be found again while the client asks the same. */
+    /** The connection's previous check. Its parsed form and authorization are reused if the client repeats it. */
     private @Nullable PlainCheck last;
 
     private CheckCounters.@Nullable Tally tally;
     private @Nullable Identities permittedBy;
     private long notedSecond = Long.MIN_VALUE;
 
-    /** What the handlers of one event loop share. */
+    /** The state that all fast check handlers of one event loop share. */
     public static final class Loop {
         private final NodeParts node;
         private final CheckAnswers answers;
-        private final Clients clients;
+        private final ClientConnections clients;
         private final byte[] scratch;
         private final CheckTimer timer;
 
-        /** {@code longest} is the longest request that may be answered, in bytes. */
-        public Loop(NodeParts node, CheckAnswers answers, Clients clients, int longest) {
+        /** Creates the shared state. Requests of more than {@code longest} bytes are left to Vert.x. */
+        public Loop(NodeParts node, CheckAnswers answers, ClientConnections clients, int longest) {
             this.node = node;
             this.answers = answers;
             this.clients = clients;
@@ -78,7 +81,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** To be put ahead of whatever reads HTTP in this connection. */
+    /** Creates the handler for a connection. It must be added to the pipeline before the HTTP decoder. */
     public FastCheckHandler(Loop loop, Channel connection) {
         this.loop = loop;
         this.client = loop.clients.accepted(connection);
@@ -90,10 +93,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         begunNanos = loop.timer.begin();
         while (bytes.isReadable()) {
-            PlainCheck plain = clientReads(ctx) ? read(bytes) : null;
+            PlainCheck plain = isClientReading(ctx) ? read(bytes) : null;
             ByteBuf answer = plain == null ? null : answer(plain, ctx.alloc());
             if (plain == null || answer == null) {
-                leave(ctx, bytes);
+                handOverToVertx(ctx, bytes);
                 return;
             }
             bytes.skipBytes(plain.bytes.length);
@@ -104,10 +107,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         bytes.release();
     }
 
-    /** Whether the client reads its answers. One that does not gets no more of them here. */
-    private boolean clientReads(ChannelHandlerContext ctx) {
+    /** Returns whether the client is reading its responses. A client that is not is handed over to Vert.x. */
+    private boolean isClientReading(ChannelHandlerContext ctx) {
         if (!ctx.channel().isWritable()) {
-            send(ctx);
+            flushResponses(ctx);
         }
         return ctx.channel().isWritable();
     }
@@ -116,7 +119,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         byte[] scratch = loop.scratch;
         int length = Math.min(bytes.readableBytes(), scratch.length);
         bytes.getBytes(bytes.readerIndex(), scratch, 0, length);
-        if (last == null || !last.begins(scratch, length)) {
+        if (last == null || !last.isPrefixOf(scratch, length)) {
             last = PlainCheck.read(scratch, length, last);
             permittedBy = null;
             notedSecond = Long.MIN_VALUE;
@@ -124,7 +127,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         return last;
     }
 
-    /** Null where nobody can answer on the spot. A bug is Vert.x' to report, as it is in any other request. */
+    /**
+     * Returns the response to a check, or null if Vert.x must handle it. After an exception, Vert.x handles the request
+     * again and reports the bug.
+     */
     private @Nullable ByteBuf answer(PlainCheck plain, ByteBufAllocator buffers) {
         try {
             return decide(plain, buffers);
@@ -133,7 +139,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The steps of {@link CheckFlow} for a check that waits for nothing; null where that takes more than this node knows right now. */
+    /**
+     * Performs the steps of {@link CheckFlow} for a check that need not wait. Returns null if the check needs new
+     * readings, a full authentication or the leader.
+     */
     private @Nullable ByteBuf decide(PlainCheck plain, ByteBufAllocator buffers) {
         Checker checker = loop.node.checker();
         CheckRequest check = checker.resolved(plain.check);
@@ -145,7 +154,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         if (verdict instanceof Verdict.NoLeader) {
             return null;
         }
-        // What a client that asks on costs but once a second. The stores may be other ones by then.
+        // For a repeated check, do this bookkeeping only once a second. A reload may have changed the stores since.
         long second = now.epochMillis() / MILLIS_PER_SECOND;
         if (tally == null || second != notedSecond) {
             notedSecond = second;
@@ -164,7 +173,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
                 verdict, checker.retryAfter(check, verdict, now), plain.isHead ? null : check, now, buffers);
     }
 
-    /** Who may ask is found out once, until other settings say who may. */
+    /** Returns whether the client may send this check. A positive result is cached until the logins are reloaded. */
     private boolean isPermitted(PlainCheck plain) {
         Identities now = loop.node.access().identities();
         if (permittedBy != now) {
@@ -181,12 +190,12 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        send(ctx);
+        flushResponses(ctx);
         ctx.fireChannelReadComplete();
     }
 
-    /** One system call for all that was asked in one. */
-    private void send(ChannelHandlerContext ctx) {
+    /** Flushes the pending responses, with one system call for all checks that arrived in one read. */
+    private void flushResponses(ChannelHandlerContext ctx) {
         if (unsent) {
             unsent = false;
             ctx.flush();
@@ -195,8 +204,8 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void leave(ChannelHandlerContext ctx, ByteBuf rest) {
-        send(ctx);
+    private void handOverToVertx(ChannelHandlerContext ctx, ByteBuf rest) {
+        flushResponses(ctx);
         loop.timer.cancel(begunNanos);
         ctx.pipeline().remove(this);
         if (answered) {
@@ -206,15 +215,13 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * A check as most clients ask it: a whole request of HTTP/1.1 with GET or HEAD and nothing in it that could mean more
-     * than the question. The same bytes are the same check, so that a client which asks on is understood by comparing.
+     * A check in the form that most clients send: a complete HTTP/1.1 GET or HEAD request without a body or special
+     * headers. Equal bytes mean an equal check, so a repeated request is recognized by comparing bytes.
      *
-     * <p>Reading is strict: whatever is unusual, were it correct, is not plain, and left to Vert.x.
-     *
-     * <p>Immutable.
+     * <p>Parsing is strict: any unusual request, even a valid one, is left to Vert.x. Immutable.
      */
     static final class PlainCheck {
-        /** The longest request that is plain, in bytes. */
+        /** The maximum length of a request on the fast path, in bytes. */
         static final int MAX_LENGTH = 2048;
 
         private static final String HEAD = "HEAD ";
@@ -226,17 +233,19 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         final byte[] bytes;
         final boolean isHead;
 
-        /** What is asked. */
         final CheckRequest check;
 
         final Headers headers;
 
-        /** What follows the target, up to the empty line. A client that asks something else often sends the same again. */
+        /**
+         * The part of a request from the end of its target to the empty line. It is kept separately because a client
+         * usually sends the same headers with different checks.
+         */
         record Headers(
                 String text,
                 @Nullable String forwardedFor,
                 @Nullable String authorization) {
-            /** Null where it is not plain, or its end is missing. */
+            /** Parses the headers of a request. Returns null if they are incomplete or unsuitable for the fast path. */
             static @Nullable Headers read(String request, int from) {
                 int end = request.indexOf(LINE_END + LINE_END, from);
                 String[] lines =
@@ -259,7 +268,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
                                 case "host" -> ++hosts == 1;
                                 case "connection" -> value.equalsIgnoreCase("keep-alive");
                                 case "authorization" -> authorization == null;
-                                // A body, or another protocol.
+                                // These headers announce a body or a protocol upgrade.
                                 case "content-length",
                                         "transfer-encoding",
                                         "trailer",
@@ -289,9 +298,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         }
 
         /**
-         * The plain check that these bytes begin with, null where they begin with anything else, or with a part of one.
+         * Parses the check at the start of the given bytes. Returns null if the request is incomplete or unsuitable for
+         * the fast path.
          *
-         * @param before the last one that the client has sent
+         * @param before the client's previous check, whose parsed headers may be reused
          */
         static @Nullable PlainCheck read(byte[] from, int length, @Nullable PlainCheck before) {
             String request = new String(from, 0, length, StandardCharsets.ISO_8859_1);
@@ -310,7 +320,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             }
             try {
                 CheckRequest check = CheckTarget.parse(target);
-                return check == null || CheckTarget.wantsMore(target)
+                return check == null || CheckTarget.hasWaitOrLoad(target)
                         ? null
                         : new PlainCheck(
                                 Arrays.copyOf(from, end + headers.text().length()), head, check, headers);
@@ -319,8 +329,8 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             }
         }
 
-        /** Whether these bytes begin with this very request. */
-        boolean begins(byte[] from, int length) {
+        /** Returns whether the given bytes start with exactly this request. */
+        boolean isPrefixOf(byte[] from, int length) {
             return length >= bytes.length && Arrays.equals(from, 0, bytes.length, bytes, 0, bytes.length);
         }
     }

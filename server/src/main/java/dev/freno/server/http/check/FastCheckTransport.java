@@ -20,29 +20,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport of a Vert.x that shows the HTTP connections of a loop to it before Vert.x puts anything into them, so that they
- * are counted from the start and can begin with a {@link FastCheckHandler}. All else is left to the best transport of this machine.
+ * A Vert.x transport that intercepts each HTTP connection before Vert.x sets it up, so that the connection is counted
+ * from the start and can get a {@link FastCheckHandler}. Everything else is delegated to the native or NIO transport.
  *
- * <p>Thread-safe. One for each Vert.x.
+ * <p>Thread-safe. There is one instance for each Vert.x instance.
  */
 public final class FastCheckTransport implements io.vertx.core.transport.Transport, InvocationHandler {
-    private final io.vertx.core.transport.Transport chosen;
-    private final Map<Place, Consumer<Channel>> servers = new ConcurrentHashMap<>();
+    private final io.vertx.core.transport.Transport delegate;
+    private final Map<ListenerKey, Consumer<Channel>> servers = new ConcurrentHashMap<>();
 
-    /** Where connections arrive: a Vert.x has one server for a port, and several loops that take turns. */
-    private record Place(int port, EventLoop loop) {}
+    /**
+     * A port and an event loop that accepts connections on it. Vert.x distributes a port's connections among the loops.
+     */
+    private record ListenerKey(int port, EventLoop loop) {}
 
-    private FastCheckTransport(io.vertx.core.transport.Transport chosen) {
-        this.chosen = chosen;
+    private FastCheckTransport(io.vertx.core.transport.Transport delegate) {
+        this.delegate = delegate;
     }
 
-    /** Over the best transport of this machine. */
+    /** Wraps the native transport of this machine if it is available, and otherwise NIO. */
     public static FastCheckTransport best() {
         io.vertx.core.transport.Transport own = io.vertx.core.transport.Transport.nativeTransport();
         return new FastCheckTransport(own != null && own.available() ? own : NIO);
     }
 
-    /** The one that a Vert.x was made with; null where it has another transport. */
+    /** Returns the transport that a Vert.x instance was created with, or null if it uses another kind of transport. */
     public static @Nullable FastCheckTransport of(Vertx vertx) {
         Transport used = ((VertxInternal) vertx).transport();
         return Proxy.isProxyClass(used.getClass()) && Proxy.getInvocationHandler(used) instanceof FastCheckTransport own
@@ -51,27 +53,28 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
     }
 
     /**
-     * From now on connections that this loop accepts are shown to it, on the loop.
+     * Registers a callback for each connection that this event loop accepts on this port. The callback runs on the
+     * loop.
      *
      * @param port the port as it was given to Vert.x, which may be negative
      */
     public void register(int port, EventLoop loop, Consumer<Channel> server) {
-        servers.put(new Place(port, loop), server);
+        servers.put(new ListenerKey(port, loop), server);
     }
 
     @Override
     public String name() {
-        return chosen.name();
+        return delegate.name();
     }
 
     @Override
     public boolean available() {
-        return chosen.available();
+        return delegate.available();
     }
 
     @Override
     public @Nullable Throwable unavailabilityCause() {
-        return chosen.unavailabilityCause();
+        return delegate.unavailabilityCause();
     }
 
     @Override
@@ -79,11 +82,13 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
         return (Transport) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Transport.class}, this);
     }
 
-    /** Has the chosen transport do it, and adds a handler to each server that is configured. */
+    /**
+     * Delegates a call to the wrapped transport, and adds an {@link AcceptHandler} to each server that it configures.
+     */
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         try {
-            Object result = method.invoke(chosen.implementation(), arguments);
+            Object result = method.invoke(delegate.implementation(), arguments);
             if (arguments != null
                     && arguments[0] instanceof NetServerOptions options
                     && arguments[arguments.length - 1] instanceof ServerBootstrap server) {
@@ -95,7 +100,7 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
         }
     }
 
-    /** Sees each connection of a server before Vert.x does. */
+    /** Intercepts each connection that a server accepts, before Vert.x sees the connection. */
     private final class AcceptHandler extends ChannelInboundHandlerAdapter {
         private final int port;
 
@@ -109,7 +114,7 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
                 connection.pipeline().addFirst(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel registered) {
-                        Consumer<Channel> server = servers.get(new Place(port, registered.eventLoop()));
+                        Consumer<Channel> server = servers.get(new ListenerKey(port, registered.eventLoop()));
                         if (server != null) {
                             server.accept(registered);
                         }

@@ -7,7 +7,8 @@ import dev.freno.server.stores.check.WaitingChecks;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks of a job in the same process: the same questions and answers as over HTTP, without a connection. Thread-safe.
+ * Answers the checks of a job that runs in the same process, with the same targets and responses as over HTTP but
+ * without a connection. Thread-safe.
  */
 public final class LocalChecks {
     private final Checker checker;
@@ -19,18 +20,19 @@ public final class LocalChecks {
     }
 
     /**
-     * An answer.
+     * The response to an in-process check.
      *
-     * @param status as over HTTP
-     * @param body JSON, the same as over HTTP
+     * @param status the HTTP status code
+     * @param body the JSON body, identical to the one sent over HTTP
      */
     public record Reply(int status, String body) {}
 
     /**
-     * Answers a check: now, or as soon as it is allowed if the target has a {@code wait}.
+     * Answers a check at once or, if the target has a {@code wait} parameter, as soon as the check is allowed or the
+     * wait ends.
      *
-     * @param target path and query, as over HTTP
-     * @return fails with an {@link IllegalArgumentException} if that is no check
+     * @param target the path and query, as over HTTP
+     * @return fails with an {@link IllegalArgumentException} if the target is not a valid check
      */
     public CompletableFuture<Reply> answer(String target) {
         try {

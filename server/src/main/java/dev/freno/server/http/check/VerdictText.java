@@ -17,23 +17,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What verdicts are in answers: the status, the words, and the body of a check. Statuses and words are part of the contract; the words
- * name no host and no account.
+ * Converts the verdict of a check into an HTTP status, a message and a JSON body. Statuses and messages are part of the
+ * HTTP contract, and the messages name no host and no account.
  */
 public final class VerdictText {
-    /** So many thresholds are no forecast any more. */
+    /** A predicted lag above this multiple of the threshold is not shown as a number. */
     private static final int FAR = 100;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final JsonWriter json = JsonWriter.object();
 
-    /** The stores whose own dependencies are told already: one that many require would else be told again with all below it. */
-    private final Set<StoreKey> told = new HashSet<>();
+    /**
+     * The stores whose dependencies are already in the body. A store that many others require is expanded only once.
+     */
+    private final Set<StoreKey> expandedStores = new HashSet<>();
 
     private VerdictText() {}
 
-    /** Only what is provably fine is 200. */
+    /** Returns the HTTP status for a verdict, which is 200 only if the check is allowed. */
     public static HttpResponseStatus status(Verdict verdict) {
         return switch (verdict.reason()) {
             case OK, EXEMPT -> HttpResponseStatus.OK;
@@ -65,7 +67,9 @@ public final class VerdictText {
         };
     }
 
-    /** With the kind of failure, or where a lag goes. */
+    /**
+     * Returns the message for a reason, including the kind of a probe failure or the predicted peak of a growing lag.
+     */
     public static String of(Reason reason, Finding finding) {
         FailureKind failure = finding.failure();
         if (reason == Reason.PROBE_FAILED && failure != null) {
@@ -74,17 +78,17 @@ public final class VerdictText {
         if (reason != Reason.THRESHOLD_AHEAD) {
             return of(reason);
         }
-        // A lag that grows nearly as fast as the clock would reach a number that nobody needs to know.
-        double reaches = finding.reaches();
+        // If the lag grows by almost a second per second, the predicted peak is huge and meaningless.
+        double predictedPeak = finding.predictedPeak();
         return EventText.number(finding.value()) + " s and growing"
-                + (reaches > FAR * finding.threshold()
+                + (predictedPeak > FAR * finding.threshold()
                         ? " with the clock"
-                        : ", would reach " + EventText.number(reaches) + " s");
+                        : ", would reach " + EventText.number(predictedPeak) + " s");
     }
 
     /**
-     * The body of the answer to a check: the keys that clients of the original know, in its order, then what explains the verdict. What
-     * has no value is left out.
+     * Builds the JSON body of the response to a check: first the keys of the original freno in their original order,
+     * then the details of the verdict. Keys without a value are omitted.
      */
     static Buffer body(int status, Verdict verdict, CheckRequest check) {
         VerdictText body = new VerdictText();
@@ -123,7 +127,8 @@ public final class VerdictText {
         if (!verdict.dependencies().isEmpty()) {
             json.openArray("Dependencies");
             for (Verdict.Dependency other : verdict.dependencies()) {
-                Verdict shown = told.add(other.store()) ? other.verdict() : withoutDependencies(other.verdict());
+                Verdict shown =
+                        expandedStores.add(other.store()) ? other.verdict() : withoutDependencies(other.verdict());
                 json.openObject();
                 put(status(other.verdict()).code(), shown, other.store().toString(), null);
                 json.closeObject();
@@ -132,7 +137,7 @@ public final class VerdictText {
         }
         json.putKnown("BlockingMetricName", namesStore ? blocking : null).put("Reason", verdict.reason());
         if (found != null) {
-            // If another store or group refuses, no host of this one is the cause.
+            // If a required store or the share domain refuses, no host of this store is the cause.
             if (status == HttpResponseStatus.OK.code()
                     || found.reason() == found.decisive().reason()) {
                 putOrigin(reported(found, status));
@@ -153,7 +158,7 @@ public final class VerdictText {
         switch (verdict) {
             case Verdict.Measured measured when measured.hasLoad() -> json.put("Load", measured.load());
             case Verdict.Exempt(Exemption rule, Verdict.Measured _) ->
-                // Clients that go by the load would else rest for as long as the store is behind.
+                // Report a load of 0, or an exempt client that paces itself by the load would still pause.
                 json.put("Load", 0)
                         .put("Rule", rule.name())
                         .putKnown("RuleReason", rule.origin().reason())
@@ -166,12 +171,15 @@ public final class VerdictText {
         }
     }
 
-    /** The finding at the top level of a body: the lag if the app may write, and otherwise the cause of the refusal. */
+    /**
+     * Returns the finding for the top level of the body: the lag if the app may write, and otherwise the cause of the
+     * refusal.
+     */
     private static Finding reported(Verdict.Measured verdict, int status) {
         return status == HttpResponseStatus.OK.code() ? verdict.lag() : verdict.decisive();
     }
 
-    /** Why the first store refuses that does so by itself. */
+    /** Returns the message for a verdict. If a required store caused the refusal, this is that store's message. */
     public static String message(Verdict verdict) {
         if (!(verdict instanceof Verdict.Measured measured)) {
             return of(verdict.reason());
@@ -180,7 +188,7 @@ public final class VerdictText {
         return blocker == null ? of(verdict.reason(), measured.decisive()) : message(blocker.verdict());
     }
 
-    /** The combined answer stays. */
+    /** Removes the list of required stores from a verdict, but keeps the reason that they contributed to. */
     private static Verdict withoutDependencies(Verdict verdict) {
         return switch (verdict) {
             case Verdict.Measured all -> all.withoutDependencies();
@@ -197,15 +205,15 @@ public final class VerdictText {
         }
     }
 
-    /** The age as it is told, or {@link Finding#NO_AGE}. */
+    /** Returns the age of a finding in milliseconds, or {@link Finding#NO_AGE}. */
     static long ageMillis(Finding finding) {
         long nanos = finding.ageNanos();
         return nanos == Finding.NO_AGE ? nanos : Math.max(0, nanos) / NANOS_PER_MILLI;
     }
 
     /**
-     * What to tell people of a verdict. What only the primary knows is not read before it lets freno in: then they can mend the failure, and
-     * need not hear of the rest.
+     * Returns the finding that best explains a verdict to an operator. A failed probe is preferred to "not collected
+     * yet", because it is often the cause: a primary that refuses the login leaves its other metrics uncollected.
      */
     public static Finding telling(Verdict.Measured verdict) {
         Finding decisive = verdict.decisive();

@@ -1,9 +1,10 @@
 /**
- * Checks over HTTP, from the bytes of a request to the answer.
+ * Answers checks over HTTP, from the bytes of a request to the response.
  *
- * <p>Most checks take this way: {@code FastCheckHandler} reads the bytes ahead of Vert.x, the {@code Checker} of the stores decides, {@code
- * VerdictText} has the status and the body, and {@code CheckAnswers} makes bytes of them. All others come by way of Vert.x and get the
- * same answer from {@code CheckFlow}, which asks the leader where this node does not lead.
+ * <p>Most checks, such as {@code HEAD /check/archive/mysql/main1}, take the fast path: {@code FastCheckHandler} parses
+ * the bytes before Vert.x sees them, the stores' {@code Checker} decides, {@code VerdictText} supplies the status and
+ * body, and {@code CheckAnswers} encodes the response. Other checks, such as one with {@code ?wait=5s}, go through
+ * Vert.x to {@code CheckFlow}, which can wait and can forward to the leader.
  */
 @NullMarked
 package dev.freno.server.http.check;

@@ -13,18 +13,18 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to pass to another node, as a rule to the leader.
+ * A client's request as it is forwarded to another node, usually the leader. Immutable.
  *
- * <p>Immutable.
- *
- * @param level what it takes to be answered
- * @param method GET or HEAD, of a command also POST or DELETE
- * @param target path and query, as the client sent them; of a command also what its body said
- * @param forwardedFor where the client's request comes from
- * @param caller who the client is, by the judgement of this node
- * @param authorization how the client has logged in, as it was sent; null if it has not, or with a token that only this node knows
- * @param patience how long the leader may take until it allows a check, zero where it is to answer at once
- * @param isOver whether the client is gone; on any thread
+ * @param level the access level that the request requires
+ * @param method GET or HEAD; for a command also POST or DELETE
+ * @param target the path and query as the client sent them; for a command, with the fields of its body added to the
+ *     query
+ * @param forwardedFor the client addresses for the {@code X-Forwarded-For} header
+ * @param caller the client's identity, as authenticated by this node
+ * @param authorization the client's {@code Authorization} header; null if there is none, or if it has a token that only
+ *     this node accepts
+ * @param patience how long the leader may wait for a check to be allowed; zero for an immediate answer
+ * @param isOver whether the client has disconnected or been answered; callable from any thread
  */
 public record ForwardRequest(
         AccessLevel level,
@@ -35,13 +35,15 @@ public record ForwardRequest(
         @Nullable String authorization,
         Duration patience,
         BooleanSupplier isOver) {
-    /** The longest target in bytes: what is left of a request line. */
+    /** The maximum length of a forwarded target in bytes, so that the request line stays within 8 KiB. */
     static final int MAX_TARGET = 8192 - "DELETE  HTTP/1.1".length();
 
-    /** How much clients can have in the headers that are passed on, in bytes; those of the nodes themselves need room, too. */
+    /**
+     * The maximum size of the client's headers that are forwarded, in bytes. It leaves room for the nodes' own headers.
+     */
     static final int MAX_HEADERS = 12_000;
 
-    /** What {@link #waiting} adds to the target. */
+    /** The maximum number of characters that {@link #withRemainingWait} adds to the target. */
     private static final int WAIT = "?wait=60000ms&".length();
 
     private static final int HEADER_NAME = "x-forwarded-for: \r\n".length();
@@ -51,18 +53,18 @@ public record ForwardRequest(
     }
 
     /**
-     * What a client asks or commands.
+     * Creates the request to forward for a client's check, command or query.
      *
-     * @param target with all that a command says
+     * @param target the path and query, including all parameters of a command
      */
     static ForwardRequest of(RequestContext client, AccessLevel level, String target, Duration patience) {
         HttpMethod method = client.request().method();
         return new ForwardRequest(
                 level,
-                // HEAD tells the length of the body that GET would get, which only a check leaves out.
+                // Except for a check, a response to HEAD needs the length of the body, so fetch the body with GET.
                 HttpMethod.HEAD.equals(method) && level != AccessLevel.ASK ? HttpMethod.GET : method,
                 target,
-                level == AccessLevel.ASK ? client.origins() : client.way(),
+                level == AccessLevel.ASK ? client.origins() : client.proxyChain(),
                 client.caller(),
                 client.caller().source() == Caller.Source.LOCAL_TOKEN
                         ? null
@@ -71,7 +73,7 @@ public record ForwardRequest(
                 client::isOver);
     }
 
-    /** Whether it changes something, so that it must not be sent twice. */
+    /** Returns whether this request changes state, and so must never be sent twice. */
     boolean isCommand() {
         return level.compareTo(AccessLevel.OPERATE) >= 0;
     }
@@ -81,8 +83,8 @@ public record ForwardRequest(
     }
 
     /**
-     * Whether a leader reads it to the end. One that gives up cannot say that it leads, and would look like a stranger: then
-     * any client could take the leader from all others.
+     * Returns whether this request exceeds the leader's size limits. The leader would reject it without identifying
+     * itself and so be marked as failed, which would let one client disrupt forwarding for all others.
      */
     boolean isTooLong() {
         int headers = authorization == null ? 0 : authorization.length();
@@ -92,8 +94,8 @@ public record ForwardRequest(
         return headers > MAX_HEADERS || wireTarget().length() > (waits() ? MAX_TARGET - WAIT : MAX_TARGET);
     }
 
-    /** How long it may look for a leader, after the time for which its client waits. */
-    Duration limit() {
+    /** Returns how long this request may spend finding a leader, in addition to the client's own wait. */
+    Duration leaderSearchTimeout() {
         return HttpMethod.HEAD.equals(method) && !isCommand() ? Forwarder.ELECTION_FOR_HEAD : Forwarder.ELECTION;
     }
 
@@ -101,20 +103,23 @@ public record ForwardRequest(
         return !patience.isZero();
     }
 
-    /** Whether it waits for a client that is gone. */
-    boolean isForgotten() {
+    /** Returns whether this is a waiting check whose client has disconnected. */
+    boolean isAbandoned() {
         return waits() && isOver.getAsBoolean();
     }
 
-    /** The same with what is left of the wait, or with none. Of a parameter that is there twice the first counts. */
-    ForwardRequest waiting(Duration rest) {
+    /**
+     * Returns a copy with the remaining wait time. The new {@code wait} parameter is put first in the query, where it
+     * overrides the client's.
+     */
+    ForwardRequest withRemainingWait(Duration rest) {
         int path = TargetText.pathEnd(target);
         String query = "?wait=" + rest.toMillis() + "ms&" + target.substring(Math.min(path + 1, target.length()));
         return new ForwardRequest(
                 level, method, target.substring(0, path) + query, forwardedFor, caller, authorization, rest, isOver);
     }
 
-    /** The target in the characters that a request line may have. What is escaped anew means the same. */
+    /** Returns the target with all characters percent-encoded that are not allowed in a request line. */
     String wireTarget() {
         StringBuilder wire = new StringBuilder(target.length());
         for (int i = 0; i < target.length(); i++) {
@@ -128,7 +133,7 @@ public record ForwardRequest(
         return wire.toString();
     }
 
-    /** Without the login. */
+    /** Returns the method and target, and deliberately omits the credentials. */
     @Override
     public String toString() {
         return method + " " + target;

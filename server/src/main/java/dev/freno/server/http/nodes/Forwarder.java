@@ -20,29 +20,33 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node does with requests that only the leader can answer: it asks the leader. Each request goes round on its event loop: who
- * leads, ask that node, what did it say, until there is an answer, this node leads, or time is up. A check may be asked again; a command
- * that may have been sent is not sent again.
+ * Forwards checks and commands from a follower to the leader. Each request is retried on its event loop until a leader
+ * answers, this node becomes the leader, or the time runs out. A check may be sent again, but a command that may have
+ * reached the leader is never sent again.
  *
- * <p>Thread-safe. One for each node.
+ * <p>Thread-safe. There is one instance for each node.
  */
 public final class Forwarder {
-    /** How long a leader may take to answer a check, apart from the time for which its client waits to be allowed. */
+    /** How long the leader may take to answer a check, in addition to the client's own wait. */
     static final Duration LIMIT = Duration.ofSeconds(1);
 
     /**
-     * How long a request may look for a leader, and a check may take in all: as long as an election takes on a busy machine. Clients
-     * give up after two seconds; and HAProxy after five, of which a command may need more than three once it is sent.
+     * How long a request may spend finding a leader, which is also the total limit for a check. It covers an election
+     * on a busy machine. Clients time out after two seconds, and HAProxy after five, of which a command may need more
+     * than three once it is sent.
      */
     public static final Duration ELECTION = Duration.ofMillis(1700);
 
-    /** The same for HEAD. That is how gh-ost asks, which gives up after a second, and may then go on by the answer before. */
+    /**
+     * The shorter limit for a check by HEAD. gh-ost uses HEAD, times out after one second, and may then continue with
+     * the previous answer.
+     */
     static final Duration ELECTION_FOR_HEAD = Duration.ofMillis(950);
 
-    /** How often a node looks who leads that has nothing to ask. */
-    private static final Duration LOOK = Duration.ofMillis(100);
+    /** How often an idle node looks up the current leader. */
+    private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** The most that all answers together may have that are under way, in bytes. */
+    /** The total size of all responses from the leader that may be buffered at once, in bytes. */
     private static final int MAX_BODIES = 32 << 20;
 
     private final Vertx vertx;
@@ -53,50 +57,48 @@ public final class Forwarder {
     private final Lane checks;
     private final Lane commands;
     private final Lane waits;
-    private final LeaderContact leaders;
-    private final Passing.Shared shared;
-    private final long looks;
+    private final LeaderTracker leaders;
+    private final ForwardingTask.Shared shared;
+    private final long leaderPollTimer;
 
     /**
-     * What may be under way.
+     * The limits on concurrent forwarded requests.
      *
-     * @param connections to the leader, for checks and again for commands
-     * @param checks that are under way or look for a leader
-     * @param commands the same
-     * @param waits checks whose clients wait for them to be allowed, each on a connection of its own; what is more is passed on to be
-     *     answered at once
+     * @param connections the number of connections to the leader for checks, and separately for commands
+     * @param checks the number of checks that are being forwarded or are waiting for a leader
+     * @param commands the number of commands that are being forwarded or are waiting for a leader
+     * @param waits the number of waiting checks, each of which has its own connection. Further checks are forwarded
+     *     without their wait
      */
     public record Limits(int connections, int checks, int commands, int waits) {
-        /** The limits of a running node. */
+        /** The forwarding limits used in production; tests use smaller ones. */
         public static final Limits DEFAULT = new Limits(64, 1024, 256, 4096);
     }
 
-    /**
-     * What came of a request that was to be passed to the leader.
-     *
-     * <p>Immutable.
-     */
+    /** The result of forwarding a request to the leader. Immutable. */
     public sealed interface Result {
-        /** The leader's answer, complete, with a header that names the leader. */
+        /** The leader answered. The response is complete, and has a header that names the leader. */
         record Answered(Answer answer) implements Result {}
 
-        /** This node leads by now, and no other node has done anything: do it here. */
+        /**
+         * This node has become the leader and no other node has executed the request, so it must be handled locally.
+         */
         record LeadsHere() implements Result {}
 
-        /** No leader could be asked; nothing has happened. */
+        /** No leader could be reached, and the request was not executed. */
         record NoLeader() implements Result {}
 
-        /** Too many requests are under way; nothing has happened. */
+        /** Too many requests are being forwarded, and this request was not executed. */
         record Busy() implements Result {}
 
         /**
-         * Only of commands: it was sent, and whether it was done is not known.
+         * A command was sent to the leader, but it is unknown whether the leader applied it.
          *
-         * @param why for the one who sent it
+         * @param why the explanation for the client
          */
         record Unknown(String why) implements Result {}
 
-        /** What the meters call it. */
+        /** Returns the outcome under which this result is counted in the metrics. */
         default Outcome outcome() {
             return switch (this) {
                 case Answered answered -> Outcome.ANSWERED;
@@ -108,7 +110,10 @@ public final class Forwarder {
         }
     }
 
-    /** Requests of one kind have their own connections: commands, which may take seconds, keep no check waiting. */
+    /**
+     * The connection pool and concurrency limit for one kind of request. Separate lanes keep slow commands from
+     * delaying checks.
+     */
     private record Lane(HttpClient client, Semaphore room) {}
 
     public Forwarder(
@@ -124,33 +129,35 @@ public final class Forwarder {
         this.config = config;
         this.meters = meters;
         this.nodes = nodes;
-        this.checks = lane(limits.connections(), limits.checks());
-        this.commands = lane(limits.connections(), limits.commands());
-        this.waits = lane(limits.waits(), limits.waits());
-        this.leaders = new LeaderContact(group, config.httpAdvertise(), moments);
-        this.shared = new Passing.Shared(vertx, leaders, nodes, new ByteBudget(MAX_BODIES));
-        this.looks = vertx.setPeriodic(LOOK.toMillis(), id -> leaders.find());
+        this.checks = createLane(limits.connections(), limits.checks());
+        this.commands = createLane(limits.connections(), limits.commands());
+        this.waits = createLane(limits.waits(), limits.waits());
+        this.leaders = new LeaderTracker(group, config.httpAdvertise(), moments);
+        this.shared = new ForwardingTask.Shared(vertx, leaders, nodes, new ByteBudget(MAX_BODIES));
+        this.leaderPollTimer = vertx.setPeriodic(LEADER_POLL_INTERVAL.toMillis(), id -> leaders.findLeader());
     }
 
-    private Lane lane(int connections, int room) {
-        // Requests that were given up leave the queue for a connection late: it may hold more than those under way.
+    private Lane createLane(int connections, int room) {
+        // Cancelled requests stay in the pool's wait queue for a while, so the queue needs more room than the lane.
         return new Lane(nodes.client(vertx, connections, 4 * room, LIMIT), new Semaphore(room));
     }
 
-    private boolean asks() {
+    private boolean isForwardingEnabled() {
         return config.following().requests() == NodeConfig.FollowerRequests.FORWARD;
     }
 
-    /** Whether the leader is asked for this client; not for one that is a node and asks for a client of its own. */
-    public boolean passesOn(HttpServerRequest request) {
-        return asks() && !NodeProtocol.isForwarded(request);
+    /**
+     * Returns whether this request may be forwarded: forwarding is enabled, and no other node has forwarded it already.
+     */
+    public boolean mayForward(HttpServerRequest request) {
+        return isForwardingEnabled() && !NodeProtocol.isForwarded(request);
     }
 
     /**
-     * Passes on what a client asks or commands; fails with {@link Rejected} where it is too long for that.
+     * Forwards a client's request to the leader. The future fails with {@link Rejected} if the request is too long.
      *
-     * @param target with all that a command says
-     * @param wait for how long the client waits for a check to be allowed, whoever leads meanwhile
+     * @param target the path and query, including all parameters of a command
+     * @param wait how long the client waits for a check to be allowed, even if the leader changes meanwhile
      */
     public Future<Result> pass(AccessLevel level, String target, Duration wait, RequestContext context) {
         ForwardRequest request = ForwardRequest.of(context, level, target, wait);
@@ -161,9 +168,9 @@ public final class Forwarder {
                 : pass(request);
     }
 
-    /** Passes a request on, from an event loop, on which the future completes. */
+    /** Forwards a request to the leader. Call it on an event loop, on which the future also completes. */
     public Future<Result> pass(ForwardRequest request) {
-        if (leaders.isClosed() || !asks()) {
+        if (leaders.isClosed() || !isForwardingEnabled()) {
             return refuse(request, new Result.NoLeader());
         }
         boolean waitsThere =
@@ -173,14 +180,14 @@ public final class Forwarder {
             return refuse(request, new Result.Busy());
         }
         meters.began();
-        ForwardRequest passed = request.waits() && !waitsThere ? request.waiting(Duration.ZERO) : request;
-        return new Passing(shared, passed, lane.client()).result().onComplete((result, bug) -> {
+        ForwardRequest passed = request.waits() && !waitsThere ? request.withRemainingWait(Duration.ZERO) : request;
+        return new ForwardingTask(shared, passed, lane.client()).result().onComplete((result, bug) -> {
             if (result instanceof Result.NoLeader) {
-                leaders.wasMissed();
+                leaders.logForwardingFailure();
             }
             meters.ended();
             lane.room().release();
-            if (result != null && !passed.isForgotten()) {
+            if (result != null && !passed.isAbandoned()) {
                 meters.count(passed.kind(), result.outcome());
             }
         });
@@ -191,8 +198,10 @@ public final class Forwarder {
         return Future.succeededFuture(result);
     }
 
-    /** Names the leader, if another node is known to be it, so that the client can ask it. */
-    public void nameLeader(HttpServerRequest request) {
+    /**
+     * Adds a response header that names the leader, if another node is known to lead, so that the client can go there.
+     */
+    public void putLeaderHeader(HttpServerRequest request) {
         String leader = otherLeader();
         if (leader != null) {
             request.response().putHeader(NodeProtocol.LEADER, NodeProtocol.text(leader));
@@ -205,22 +214,22 @@ public final class Forwarder {
         return leader == null || leader.equals(status.serviceId()) ? null : leader;
     }
 
-    /** Why a command was not taken: nothing has changed. */
+    /** Returns the error message for a command that was not executed because this node is not the leader. */
     public String refusal() {
-        String leader = asks() ? null : otherLeader();
+        String leader = isForwardingEnabled() ? null : otherLeader();
         return leader == null
                 ? "No leader: nothing has changed"
                 : "This node does not lead: nothing has changed. Ask the leader, " + leader;
     }
 
-    /** The node stops: from now on checks are passed on to be answered at once, also those that wait. */
+    /** Begins the shutdown: from now on, waiting checks are forwarded for an immediate answer. */
     public void endWaits() {
         leaders.endWaits();
     }
 
-    /** Ends what is under way, closes the connections. Idempotent. */
+    /** Aborts the requests that are being forwarded, and closes the connections. Idempotent. */
     public void close() {
-        vertx.cancelTimer(looks);
+        vertx.cancelTimer(leaderPollTimer);
         leaders.close();
         checks.client().close();
         commands.client().close();

@@ -37,34 +37,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How nodes of a group ask each other over HTTP for their clients: what the one writes, and the other reads. Where the group has a
- * secret, a request says who the client is, and proves to come from a node of the group, as its answer does; else the other node judges the
- * client's login itself.
+ * Writes and reads the HTTP headers with which the nodes of a group forward their clients' requests. With a
+ * {@code GroupSecret}, a request carries the client's identity, and both request and response are signed. Without one,
+ * the receiving node verifies the client's credentials itself.
  *
- * <p>Thread-safe. One for each node.
+ * <p>Thread-safe. There is one instance for each node.
  */
 public final class NodeProtocol {
-    /** Who answered, or would answer: the name of the leader. */
+    /** The response header that names the leader, which answered the request or could answer it. */
     public static final CharSequence LEADER = HttpHeaders.createOptimized("x-freno-leader");
-    /** How near the store is to its threshold, on the answer to a check that asks for it. */
+    /** The response header with the store's load, sent if a check has the {@code load} parameter. */
     public static final CharSequence LOAD = HttpHeaders.createOptimized("x-freno-load");
-    /** Where a request comes from: what proxies say. */
+    /** The request header in which proxies report the client's address. */
     public static final CharSequence FORWARDED_FOR = HttpHeaders.createOptimized("x-forwarded-for");
-    /** On a request: which node passes it on. Such a request is never passed on again. */
+    /** The request header that names the forwarding node. A request with this header is never forwarded again. */
     private static final CharSequence FORWARDED_BY = HttpHeaders.createOptimized(NodeProofs.BY);
-    /** On such a request: who its client is, if the group has a secret. */
+    /** The header of a forwarded request that carries the client's identity, if the group has a secret. */
     private static final CharSequence CALLER = HttpHeaders.createOptimized(NodeProofs.CALLER);
     /**
-     * On the answer to such a request: the node that answers if it leads, else {@link #NO}. An answer that does not name the leader that
-     * was asked counts for nothing: whatever listens at its address by now, a node that leads another group among them, might say 200 to
-     * everything. Where it does not matter who leads, {@link #NODE} and the name of the node that answers.
+     * The response header in which a node identifies itself to the forwarding node: its name if it is the leader, and
+     * otherwise {@link #NO}. If leadership does not matter for the request, the value is {@link #NODE} and the name.
+     *
+     * <p>A response that does not name the expected leader is discarded. Another service or the leader of another group
+     * may be listening at that address by now, and might return 200 for every check.
      */
     static final CharSequence LEADING = HttpHeaders.createOptimized("x-freno-leading");
 
     static final String NO = "false";
     private static final String NODE = "node ";
 
-    /** Shorter than a node keeps a silent client, so that it is not the other node that closes. */
+    /** Shorter than the server's idle timeout, so that the forwarding node closes an idle connection first. */
     private static final int KEEP_ALIVE_SECONDS = 30;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeProtocol.class);
@@ -76,13 +78,20 @@ public final class NodeProtocol {
     private final UsedStamps used;
     private final LineBudget lines = new LineBudget(1, Duration.ofMinutes(1));
 
-    /** A request, ready to be sent; {@code signed} and {@code proof} are null where the group has no secret. */
+    /**
+     * A request to another node, ready to be sent. {@code signed} and {@code proof} are null without a group secret.
+     */
     record SignedRequest(
             RequestOptions options,
             NodeProofs.@Nullable Request signed,
             @Nullable String proof) {}
 
-    /** With the secrets of the group, if it has any; the others serve HTTP as this node, null for in the clear. */
+    /**
+     * Creates the protocol for a group whose nodes all use the same TLS settings.
+     *
+     * @param secrets the group's secrets; empty if it has none
+     * @param tls the TLS settings of this node; null for plain HTTP
+     */
     public NodeProtocol(Group group, List<GroupSecret> secrets, @Nullable WebTls tls, Moments moments) {
         this.group = group;
         this.proofs = secrets.isEmpty() ? null : new NodeProofs(secrets);
@@ -91,9 +100,9 @@ public final class NodeProtocol {
         this.used = new UsedStamps(moments.now());
     }
 
-    // The node that asks
+    // The forwarding node's side
 
-    /** A client with so many connections to each node, and room for so many requests that wait for one. */
+    /** Creates an HTTP client with up to {@code connections} per node, and a queue for {@code waiting} requests. */
     HttpClient client(Vertx vertx, int connections, int waiting, Duration connectWithin) {
         return vertx.httpClientBuilder()
                 .with(new HttpClientOptions(tls)
@@ -101,13 +110,13 @@ public final class NodeProtocol {
                         .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
                         .setConnectTimeout(Math.toIntExact(connectWithin.toMillis())))
                 .with(new PoolOptions().setHttp1MaxSize(connections).setMaxWaitQueueSize(waiting))
-                // Failures reach the request. Without a handler Vert.x would log each of them, too.
+                // The request itself reports a failure. Without this handler, Vert.x would also log each one.
                 .withConnectHandler(connection -> connection.exceptionHandler(known -> {}))
                 .build();
     }
 
-    /** A request to the node {@code to}, whose HTTP is at {@code http}. */
-    SignedRequest write(ForwardRequest request, String to, InstanceKey http) {
+    /** Builds a request to the node named {@code to} at the address {@code http}, signed if the group has a secret. */
+    SignedRequest buildRequest(ForwardRequest request, String to, InstanceKey http) {
         String by = text(group.status().serviceId());
         RequestOptions options = new RequestOptions()
                 .setMethod(request.method())
@@ -137,8 +146,8 @@ public final class NodeProtocol {
         return new SignedRequest(options, signed, proof);
     }
 
-    /** Whether a node that has the group's secret gave this answer to this request; true where there is no secret. */
-    boolean isProven(SignedRequest request, HttpExchange.HttpResponse answer) {
+    /** Returns whether the response to this request is signed with the group's secret. Always true without a secret. */
+    boolean hasValidSignature(SignedRequest request, HttpExchange.HttpResponse answer) {
         if (proofs == null || request.signed() == null || request.proof() == null) {
             return proofs == null;
         }
@@ -155,41 +164,42 @@ public final class NodeProtocol {
         return proofs.isAnswer(signatures, signed, request.signed(), request.proof());
     }
 
-    /** Whether a node of this name says that it gives this answer, as one of those that were asked. */
-    static boolean isAnswerOf(String serviceId, HttpClientResponse response) {
+    /** Returns whether a response identifies its sender as the given node, regardless of leadership. */
+    static boolean isResponseFrom(String serviceId, HttpClientResponse response) {
         return (NODE + text(serviceId)).equals(response.getHeader(LEADING));
     }
 
-    /** Whether a node of this name says that it answers as the leader. */
+    /** Returns whether a response identifies its sender as the given node, answering as the leader. */
     static boolean isLeading(String serviceId, HttpClientResponse response) {
         return text(serviceId).equals(response.getHeader(LEADING));
     }
 
-    // The node that is asked
+    // The receiving node's side
 
-    /** Whether another node has passed this request on. */
+    /** Returns whether this request was forwarded by another node. */
     public static boolean isForwarded(HttpServerRequest request) {
         return request.headers().contains(FORWARDED_BY);
     }
 
     /**
-     * Who sent the request to the node that passes it on; null where no node of the group proves to do that.
+     * Returns the original client of a forwarded request, or null if the request has no valid signature of a node.
      *
-     * @param needed what the request takes: what changes something does so once, and soon
-     * @throws Rejected if a node of the group proves it, and the clocks differ by too much to tell whether that was now
+     * @param needed the access level that the request requires. The signature of a command must be recent, and is
+     *     accepted only once
+     * @throws Rejected if a command's signature is valid, but its time differs too much from this node's clock
      */
     public @Nullable Caller caller(HttpServerRequest request, AccessLevel needed) throws Rejected {
         String proof = proofs == null ? null : request.getHeader(NodeProofs.HEADER);
         if (proofs == null || proof == null) {
             return null;
         }
-        NodeProofs.Request passed = read(request);
+        NodeProofs.Request passed = toSignedFields(request);
         NodeProofs.Stamp stamp = proofs.stampOf(passed, proof);
-        boolean changes = needed.compareTo(AccessLevel.OPERATE) >= 0;
-        return stamp == null || (changes && !isUsedNow(stamp, passed.by())) ? null : caller(passed.caller());
+        boolean isCommand = needed.compareTo(AccessLevel.OPERATE) >= 0;
+        return stamp == null || (isCommand && !consumeStamp(stamp, passed.by())) ? null : caller(passed.caller());
     }
 
-    private boolean isUsedNow(NodeProofs.Stamp stamp, String by) throws Rejected {
+    private boolean consumeStamp(NodeProofs.Stamp stamp, String by) throws Rejected {
         Moment now = moments.now();
         UsedStamps.Verdict verdict = used.use(stamp, now);
         lines.tick(now.nanos());
@@ -214,7 +224,7 @@ public final class NodeProtocol {
         return verdict == UsedStamps.Verdict.TAKEN;
     }
 
-    private NodeProofs.Request read(HttpServerRequest request) {
+    private NodeProofs.Request toSignedFields(HttpServerRequest request) {
         return new NodeProofs.Request(
                 text(group.status().serviceId()),
                 Objects.requireNonNullElse(request.getHeader(FORWARDED_BY), ""),
@@ -224,28 +234,30 @@ public final class NodeProtocol {
                 request.uri());
     }
 
-    /** Tells the node that has passed a request on, if one has, whether it gets the answer of the leader. */
-    public static void tellWhetherLeading(HttpServerRequest request, boolean leads, Group group) {
+    /**
+     * Adds the header that reports whether this node answers as the leader. Does nothing unless the request was
+     * forwarded.
+     */
+    public static void putLeadershipHeader(HttpServerRequest request, boolean leads, Group group) {
         if (isForwarded(request)) {
             request.response().putHeader(LEADING, leads ? text(group.status().serviceId()) : NO);
         }
     }
 
     /**
-     * Tells the node that has passed a request on, if one has, that this node leads and answers later, by the status 103 ahead of
-     * the answer: silence would look like that of a node that is frozen.
+     * Sends status 103 (Early Hints) for a forwarded check that has to wait. Without it, the forwarding node could not
+     * distinguish the waiting leader from a frozen one.
      */
-    public static void promiseAnswer(HttpServerRequest request) {
+    public static void sendEarlyHints(HttpServerRequest request) {
         if (isForwarded(request)) {
             var _ = request.response().writeEarlyHints(HttpHeaders.headers());
         }
     }
 
     /**
-     * Completes the headers of an answer that is about to leave, if a node waits for it: which node answers, unless it is said who leads,
-     * and the proof.
+     * Adds this node's identity, unless already set, and the signature to the response to a forwarded request.
      *
-     * @param body null where none is sent
+     * @param body the response body; null if none is sent
      */
     public void prove(
             HttpServerRequest request, int status, @Nullable CharSequence contentType, @Nullable Buffer body) {
@@ -264,13 +276,13 @@ public final class NodeProtocol {
                     contentType == null ? "" : contentType.toString(),
                     leading,
                     body == null ? Buffer.buffer() : body);
-            request.response().putHeader(NodeProofs.HEADER, proofs.ofAnswer(answer, read(request), proof));
+            request.response().putHeader(NodeProofs.HEADER, proofs.ofAnswer(answer, toSignedFields(request), proof));
         }
     }
 
-    // Both
+    // Both sides
 
-    /** A text as the value of a header: what cannot stand in one is shown as a question mark. */
+    /** Makes a text safe as a header value, by replacing each illegal character with a question mark. */
     public static String text(String value) {
         StringBuilder text = new StringBuilder(value);
         for (int i = 0; i < text.length(); i++) {
@@ -282,14 +294,17 @@ public final class NodeProtocol {
         return text.toString();
     }
 
-    /** A caller: the level, this one at most, since a node lends no more than the request needs; and after a blank the name, if any. */
-    static String text(Caller caller, AccessLevel most) {
-        AccessLevel level = caller.may(most) ? most : caller.level();
+    /**
+     * Encodes a caller for the header: the access level, then a blank and the name if there is one. The level is capped
+     * at {@code maxLevel}, so that a forwarded request carries no more privileges than it needs.
+     */
+    static String text(Caller caller, AccessLevel maxLevel) {
+        AccessLevel level = caller.may(maxLevel) ? maxLevel : caller.level();
         String name = caller.name();
         return name == null ? level.name() : level.name() + ' ' + URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
-    /** The caller in a text that a node has signed. A level that only a later freno knows permits nothing here. */
+    /** Decodes the caller from a signed header. An unknown access level from a newer version grants no privileges. */
     static Caller caller(String text) {
         String[] parts = text.split(" ", 2);
         AccessLevel level = Arrays.stream(AccessLevel.values())

@@ -17,13 +17,14 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 
 /**
- * Asks all other nodes of the group what they have seen, at once, for a client of this one: their answers then know who that client
- * is, as the leader does of checks and commands. A node that has not answered within {@link #LIMIT} is silent.
+ * Queries the other nodes of the group in parallel on behalf of a client, for data that each node keeps only locally.
+ * The client's identity is forwarded, as for checks and commands. A node that has not responded within {@link #LIMIT}
+ * is reported as missing.
  *
- * <p>Thread-safe. One for each node.
+ * <p>Thread-safe. There is one instance for each node.
  */
 public final class OtherNodes {
-    /** Within which time a node must have answered, wholly. */
+    /** The time within which another node must have sent its complete response. */
     public static final Duration LIMIT = Duration.ofSeconds(1);
 
     private static final String NO_ANSWER = "does not answer";
@@ -38,30 +39,30 @@ public final class OtherNodes {
     private final Semaphore room;
 
     /**
-     * What may be under way.
+     * The limits on concurrent queries to other nodes.
      *
-     * @param answer how many bytes the answer of a node may have
-     * @param answers how many all may have that are not complete yet, or wait for others that were asked with them
-     * @param questions that are under way, each to one node
+     * @param answer the maximum size of one node's response, in bytes
+     * @param answers the total size of the responses that are incomplete or are waiting for other nodes' responses
+     * @param questions the maximum number of concurrent requests, each to one node
      */
     public record Limits(int answer, int answers, int questions) {
-        /** The limits of a running node. */
+        /** The limits on queries to other nodes that are used in production. */
         public static final Limits DEFAULT = new Limits(8 << 20, 64 << 20, 256);
     }
 
-    /** What came of asking one node. Immutable. */
+    /** The result of querying one other node. Immutable. */
     public sealed interface PeerReply {
-        /** The node that was asked. */
+        /** Returns the node that was queried. */
         Member member();
 
-        /** It answered 200. */
+        /** The reply of a node that responded with status 200. */
         record Answered(Member member, Buffer body) implements PeerReply {}
 
         /**
-         * It did not answer, or with another status, or did not prove that it is this node.
+         * The result for a node that did not respond, responded with an error, or did not prove its identity.
          *
-         * @param why for people: what follows its name in a sentence
-         * @param leads whether it has refused to answer as the leader: then the group has one
+         * @param why the explanation, worded to follow the node's name in a sentence
+         * @param leads whether the error response came from the leader, which shows that the group has one
          */
         record Silent(Member member, String why, boolean leads) implements PeerReply {
             Silent(Member member, String why) {
@@ -81,23 +82,27 @@ public final class OtherNodes {
     }
 
     /**
-     * Sends some of the others a GET for a client, who must not need to do more than to observe.
+     * Sends a client's GET request to the selected other nodes. The request must need no more than the observe level.
      *
-     * @param target path and query
-     * @return as {@link #ask(ForwardRequest, Predicate)}; empty where the client is a node, which asks all others itself
+     * @param target the path and query
+     * @return as {@link #ask(ForwardRequest, Predicate)}; empty if the client is a node, which queries the others
+     *     itself
      */
-    public Future<List<PeerReply>> ask(RequestContext context, String target, Predicate<Member> whom) {
+    public Future<List<PeerReply>> ask(RequestContext context, String target, Predicate<Member> selected) {
         if (NodeProtocol.isForwarded(context.request())) {
             return Future.succeededFuture(List.of());
         }
-        return ask(ForwardRequest.of(context, AccessLevel.OBSERVE, target, Duration.ZERO), whom);
+        return ask(ForwardRequest.of(context, AccessLevel.OBSERVE, target, Duration.ZERO), selected);
     }
 
-    /** Sends some of the others a request. Completes in time and never fails; the answers are in the order of the members. */
-    public Future<List<PeerReply>> ask(ForwardRequest request, Predicate<Member> whom) {
+    /**
+     * Sends a request to the selected other nodes. The future completes within {@link #LIMIT} and never fails. The
+     * replies are in the order of the group's members.
+     */
+    public Future<List<PeerReply>> ask(ForwardRequest request, Predicate<Member> selected) {
         List<HttpExchange> exchanges = new ArrayList<>();
         List<Future<PeerReply>> answers = group.members().stream()
-                .filter(member -> !member.self() && whom.test(member))
+                .filter(member -> !member.self() && selected.test(member))
                 .map(member -> ask(member, request, exchanges))
                 .toList();
         long timer =
@@ -111,34 +116,34 @@ public final class OtherNodes {
 
     private Future<PeerReply> ask(Member member, ForwardRequest request, List<HttpExchange> exchanges) {
         if (member.http() == null) {
-            return silent(member, "has not said yet where it serves HTTP");
+            return noReply(member, "has not said yet where it serves HTTP");
         }
         if (Boolean.FALSE.equals(member.answers())) {
-            // A machine that is gone would cost each client the whole limit.
-            return silent(member, "does not answer the group");
+            // Do not query a node that is known to be down, or each client would wait for the full timeout.
+            return noReply(member, "does not answer the group");
         }
         if (!room.tryAcquire()) {
-            return silent(member, "was not asked: too many questions are under way");
+            return noReply(member, "was not asked: too many questions are under way");
         }
         HttpExchange exchange = new HttpExchange(maxAnswer, budget, new HttpExchange.Listener() {});
         exchanges.add(exchange);
-        NodeProtocol.SignedRequest written = nodes.write(request, member.name(), member.http());
+        NodeProtocol.SignedRequest written = nodes.buildRequest(request, member.name(), member.http());
         exchange.start(client, written.options());
         return exchange.answer()
                 .andThen((done, failure) -> room.release())
-                .map(answer -> read(member, written, answer))
+                .map(answer -> toReply(member, written, answer))
                 .otherwise(failure -> {
                     String why = String.valueOf(failure.getMessage());
                     return new PeerReply.Silent(member, NO_ANSWER.equals(why) ? why : "cannot be asked: " + why);
                 });
     }
 
-    private static Future<PeerReply> silent(Member member, String why) {
+    private static Future<PeerReply> noReply(Member member, String why) {
         return Future.succeededFuture(new PeerReply.Silent(member, why));
     }
 
-    private PeerReply read(Member member, NodeProtocol.SignedRequest written, HttpExchange.HttpResponse answer) {
-        if (!nodes.isProven(written, answer)) {
+    private PeerReply toReply(Member member, NodeProtocol.SignedRequest written, HttpExchange.HttpResponse answer) {
+        if (!nodes.hasValidSignature(written, answer)) {
             return new PeerReply.Silent(
                     member, "does not prove by GroupSecret that it is the node that answers at " + member.http());
         }
@@ -148,12 +153,12 @@ public final class OtherNodes {
                     "answers with status " + answer.head().statusCode(),
                     NodeProtocol.isLeading(member.name(), answer.head()));
         }
-        return NodeProtocol.isAnswerOf(member.name(), answer.head())
+        return NodeProtocol.isResponseFrom(member.name(), answer.head())
                 ? new PeerReply.Answered(member, answer.body())
                 : new PeerReply.Silent(member, "is not the node that answers at " + member.http());
     }
 
-    /** Ends what is under way, closes the connections. */
+    /** Aborts the running queries, and closes the connections. */
     public void close() {
         client.close();
     }

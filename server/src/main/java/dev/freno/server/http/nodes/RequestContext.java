@@ -3,7 +3,7 @@ package dev.freno.server.http.nodes;
 import dev.freno.server.access.Caller;
 import dev.freno.server.config.TrustedProxies;
 import dev.freno.server.events.Event.Sender;
-import dev.freno.server.http.wire.Clients.Client;
+import dev.freno.server.http.wire.ClientConnections.Client;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.http.wire.RequestBody;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -12,29 +12,33 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A request as it came in through Vert.x, with its sender.
+ * An HTTP request received through Vert.x, together with its connection and its sender.
  *
- * @param caller nobody in particular, until it is known who asks
- * @param proxies those that are believed when they say where it comes from
+ * @param caller the sender's identity; anonymous until the request is authenticated
+ * @param proxies the proxies whose {@code X-Forwarded-For} header is trusted
  */
 public record RequestContext(
         HttpServerRequest request, RequestBody body, Client client, Caller caller, TrustedProxies proxies) {
-    /** The same, sent by this one. */
+    /** Returns a copy of this context with the given caller. */
     public RequestContext by(Caller other) {
         return new RequestContext(request, body, client, other, proxies);
     }
 
-    /** Who sends it and from where, as far as proxies are believed, and nodes that have proven to be of the group. */
+    /**
+     * Returns the sender's name and address. {@code X-Forwarded-For} is used only if it comes from a trusted proxy or
+     * from an authenticated node of the group.
+     */
     public Sender sender() {
         String peer = client.address();
-        List<String> told = request.headers().getAll(NodeProtocol.FORWARDED_FOR);
-        return new Sender(caller.name(), proxies.client(peer, caller.source() == Caller.Source.NODE, told), peer);
+        List<String> forwardedFor = request.headers().getAll(NodeProtocol.FORWARDED_FOR);
+        return new Sender(
+                caller.name(), proxies.client(peer, caller.source() == Caller.Source.NODE, forwardedFor), peer);
     }
 
     /**
-     * Refuses a client that may not speak for an app.
+     * Rejects the request with 403 unless the caller may act for the given app.
      *
-     * @param app empty where it speaks for all
+     * @param app the app's name; empty if the request affects all apps
      */
     public void requireApp(String app) throws Rejected {
         if (!caller.speaksFor(app)) {
@@ -45,25 +49,28 @@ public record RequestContext(
         }
     }
 
-    /** Where it comes from by the word of proxies, or else the peer. */
+    /** Returns the addresses in {@code X-Forwarded-For}, or the address of the connection if that header is missing. */
     List<String> origins() {
-        List<String> told = toldOrigins();
-        return told.isEmpty() ? List.of(client.address()) : told;
+        List<String> forwardedFor = forwardedForAddresses();
+        return forwardedFor.isEmpty() ? List.of(client.address()) : forwardedFor;
     }
 
-    /** The same as a proxy tells it, which adds the peer that it has seen itself: an audit believes proxies, and no client. */
-    List<String> way() {
-        return Stream.concat(toldOrigins().stream(), Stream.of(client.address()))
+    /**
+     * Returns the addresses in {@code X-Forwarded-For} followed by the address of the connection, as a proxy would. The
+     * leader needs the whole chain for the audit log, because a client can forge the header.
+     */
+    List<String> proxyChain() {
+        return Stream.concat(forwardedForAddresses().stream(), Stream.of(client.address()))
                 .toList();
     }
 
-    private List<String> toldOrigins() {
+    private List<String> forwardedForAddresses() {
         return request.headers().getAll(NodeProtocol.FORWARDED_FOR).stream()
                 .filter(origin -> !origin.isEmpty())
                 .toList();
     }
 
-    /** Whether nobody waits for the answer any more, or has it. */
+    /** Returns whether the client has disconnected or has already been answered. */
     public boolean isOver() {
         return request.response().closed() || request.response().ended();
     }

@@ -1,6 +1,10 @@
 /**
- * What nodes of a group say to each other over HTTP: a node that does not lead has the leader answer, by its {@code Forwarder}, and asks all
- * others what only they know, by {@code OtherNodes}. {@code NodeProtocol} has the headers and proofs of both.
+ * HTTP requests between the nodes of a group. {@code Forwarder} forwards checks and commands from a follower to the
+ * leader. {@code OtherNodes} collects data that each node keeps locally, such as its recent apps. {@code NodeProtocol}
+ * defines the headers and signatures for both.
+ *
+ * <p>For example, a follower that receives {@code GET /check/archive/mysql/main1} sends the request to the leader,
+ * verifies that the expected leader responded, and returns that response with an {@code x-freno-leader} header.
  */
 @NullMarked
 package dev.freno.server.http.nodes;

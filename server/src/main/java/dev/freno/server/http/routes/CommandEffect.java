@@ -27,62 +27,70 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command has done, in words. Names of apps, stores and hosts that freno does not know are accepted, because they may come to be
- * there; so this says if a rule concerns nothing yet, if there was nothing to end, and what still holds an app that was freed.
+ * Describes the effect of a command for its response. Commands may name apps, stores and hosts that do not exist yet,
+ * so the description warns if a rule matches nothing, if there was no rule to remove, or if other rules still throttle
+ * the app.
  *
- * @param command as it was applied
- * @param before the rules in force before it
- * @param after the rules in force now
+ * @param command the command as it was applied
+ * @param before the active rules before the command
+ * @param after the active rules after the command
  */
 record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules after) {
-    /** A name with one wrong letter among so many may be a slip for another one. */
-    private static final int LETTERS_PER_SLIP = 3;
+    /** When suggesting a similar name, one typo is tolerated per this many letters. */
+    private static final int LETTERS_PER_TYPO = 3;
 
-    private static final int MAX_SLIPS = 2;
+    private static final int MAX_TYPOS = 2;
 
-    /** Sentences that tell what was done, and which rules still refuse the app's checks. */
-    String done() {
+    /** Describes what the command did, and which rules still refuse the app's checks. */
+    String describe() {
         String did = EventText.of(command) + ".";
         return switch (command) {
             case RuleCommand.UnthrottleApp it
             when it.alert() == null ->
-                (has(before.throttles(), it) ? did : neverWas("throttled", it))
-                        + still("throttled", it, after.throttles().stream().filter(rule -> rule.ratio() > 0))
-                        + refusals(it, false);
+                (containsRuleFor(before.throttles(), it) ? did : describeMissingRule("throttled", it))
+                        + describeRemainingRules(
+                                "throttled", it, after.throttles().stream().filter(rule -> rule.ratio() > 0))
+                        + describeRemainingThrottles(it, false);
             case RuleCommand.UnexemptApp it ->
-                (has(before.exemptions(), it) ? did : neverWas("exempt", it))
-                        + still("exempt", it, after.exemptions().stream());
-            case RuleCommand.ExemptApp it -> did + refusals(it, true);
+                (containsRuleFor(before.exemptions(), it) ? did : describeMissingRule("exempt", it))
+                        + describeRemainingRules("exempt", it, after.exemptions().stream());
+            case RuleCommand.ExemptApp it -> did + describeRemainingThrottles(it, true);
             case RuleCommand.RecoverHost it ->
-                (skips(before, it.host()) ? did : it.host() + " was not skipped.") + stillSkipped(it);
-            case RuleCommand.SkipHost it -> did + whereSkipped(it);
+                (containsSkippedHost(before, it.host()) ? did : it.host() + " was not skipped.")
+                        + describeRemainingSkips(it);
+            case RuleCommand.SkipHost it -> did + describeAffectedStores(it);
             case RuleCommand.ThrottleApp it
-            when it.alert() == null && it.ratio() != null -> did + stricter(it, it.ratio()) + milder(it, it.ratio());
+            when it.alert() == null && it.ratio() != null ->
+                did + describeStricterThrottle(it, it.ratio()) + describeMilderThrottles(it, it.ratio());
             default -> did;
         };
     }
 
-    /** What its sender may have got wrong; null for nothing. */
+    /** Returns a warning about a likely mistake in the command, such as a misspelled name, or null if there is none. */
     @Nullable String warning() {
         return switch (command) {
             case RuleCommand.OfApp it when it.alert() != null -> null;
             case RuleCommand.UnthrottleApp it ->
-                has(before.throttles(), it) ? null : meant(it.app(), apps(before.throttles()), ", which is throttled");
+                containsRuleFor(before.throttles(), it)
+                        ? null
+                        : suggestName(it.app(), apps(before.throttles()), ", which is throttled");
             case RuleCommand.UnexemptApp it ->
-                has(before.exemptions(), it) ? null : meant(it.app(), apps(before.exemptions()), ", which is exempt");
-            case RuleCommand.OfApp it when !isStore(it.store()) -> ofStore(it.store());
+                containsRuleFor(before.exemptions(), it)
+                        ? null
+                        : suggestName(it.app(), apps(before.exemptions()), ", which is exempt");
+            case RuleCommand.OfApp it when !isStore(it.store()) -> unknownStoreWarning(it.store());
             case RuleCommand.OfApp it -> {
                 List<String> stores = storesNamed(it.store());
                 yield stores.size() > 1
                         ? "The rule applies to each store named " + it.store() + ": " + String.join(" and ", stores)
                                 + "."
-                        : ofApp(it.app());
+                        : unknownAppWarning(it.app());
             }
-            case RuleCommand.SkipHost it -> ofHost(it.host());
+            case RuleCommand.SkipHost it -> unknownHostWarning(it.host());
             case RuleCommand.RecoverHost it ->
-                skips(before, it.host())
+                containsSkippedHost(before, it.host())
                         ? null
-                        : meant(
+                        : suggestName(
                                 it.host(),
                                 before.skippedHosts().stream()
                                         .map(SkippedHost::host)
@@ -92,18 +100,18 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
         };
     }
 
-    private static boolean has(List<? extends AppRule> rules, RuleCommand.OfApp command) {
+    private static boolean containsRuleFor(List<? extends AppRule> rules, RuleCommand.OfApp command) {
         String app = AppName.folded(command.app());
         return rules.stream()
                 .anyMatch(rule ->
                         AppName.folded(rule.app()).equals(app) && Objects.equals(rule.store(), command.store()));
     }
 
-    private static boolean skips(Rules rules, String host) {
+    private static boolean containsSkippedHost(Rules rules, String host) {
         return rules.skippedHosts().stream().anyMatch(rule -> rule.host().equalsIgnoreCase(host));
     }
 
-    private static String neverWas(String what, RuleCommand.OfApp command) {
+    private static String describeMissingRule(String what, RuleCommand.OfApp command) {
         return command.app() + " was not " + what + (command.store() == null ? "" : " on " + command.store()) + ".";
     }
 
@@ -111,8 +119,11 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
         return rules.stream().map(AppRule::app).toList();
     }
 
-    /** An operator who frees an app on all stores, or on one, may not know of the rules for others. */
-    private static String still(String what, RuleCommand.OfApp ended, Stream<? extends AppRule> rules) {
+    /**
+     * Lists the stores on which an app still has a rule after one was removed, as the operator may not know of them.
+     */
+    private static String describeRemainingRules(
+            String what, RuleCommand.OfApp ended, Stream<? extends AppRule> rules) {
         String app = AppName.folded(ended.app());
         return EventText.still(
                 ended.app(),
@@ -123,10 +134,13 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                         .toList());
     }
 
-    /** The throttles that refuse checks of an app on the command's store, or on any; with its own, or only those for more general names. */
-    private String refusals(RuleCommand.OfApp command, boolean withOwn) {
+    /**
+     * Lists the throttles that still refuse an app's checks on the command's store, or on any store. The app's own
+     * throttles are included only with {@code withOwn}; those of parents such as {@code all} always are.
+     */
+    private String describeRemainingThrottles(RuleCommand.OfApp command, boolean withOwn) {
         String app = AppName.folded(command.app());
-        // No store has the empty name: there the rules for all stores are in force.
+        // No store has the empty name, so it matches only the rules for all stores.
         Stream<String> stores = command.store() == null
                 ? Stream.concat(
                         Stream.of(""),
@@ -137,23 +151,26 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                 .filter(Objects::nonNull)
                 .filter(rule -> rule.ratio() > 0
                         && (withOwn || !AppName.folded(rule.app()).equals(app)))
-                .map(CommandEffect::named)
+                .map(CommandEffect::displayName)
                 .distinct()
                 .toList());
     }
 
-    private static String named(Throttle rule) {
+    private static String displayName(Throttle rule) {
         return rule.app() + (rule.store() == null ? "" : " on " + rule.store());
     }
 
-    /** Another rule for the same app, or an alert, can refuse more than an operator has just allowed. */
-    private String stricter(RuleCommand.ThrottleApp command, double ratio) {
-        Throttle inForce = inForce(command.app(), command.store());
+    /** Describes another throttle or an alert that refuses more checks than the ratio that an operator has just set. */
+    private String describeStricterThrottle(RuleCommand.ThrottleApp command, double ratio) {
+        Throttle inForce = findThrottle(command.app(), command.store());
         return inForce == null || inForce.ratio() <= ratio ? "" : EventText.stricter(inForce);
     }
 
-    /** An operator who stops all apps may not know of those with a throttle of their own, which go on. */
-    private String milder(RuleCommand.ThrottleApp command, double ratio) {
+    /**
+     * Lists more specific apps with a milder throttle of their own. An operator who throttles {@code all} may not
+     * expect those apps to keep writing.
+     */
+    private String describeMilderThrottles(RuleCommand.ThrottleApp command, double ratio) {
         String app = AppName.folded(command.app());
         return EventText.milder(after.throttles().stream()
                 .filter(rule -> rule.ratio() < ratio)
@@ -162,24 +179,26 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                         || rule.store().equals(command.store()))
                 .filter(rule -> AppName.governing(rule.app()).stream().skip(1).anyMatch(app::equals))
                 .filter(rule -> {
-                    Throttle inForce = inForce(rule.app(), rule.store() == null ? command.store() : rule.store());
+                    Throttle inForce = findThrottle(rule.app(), rule.store() == null ? command.store() : rule.store());
                     return inForce != null && inForce.ratio() < ratio;
                 })
-                .map(CommandEffect::named)
+                .map(CommandEffect::displayName)
                 .distinct()
                 .toList());
     }
 
-    /** No store has the empty name: there the rules for all stores are in force. */
-    private @Nullable Throttle inForce(String app, @Nullable String store) {
+    /**
+     * Returns the throttle that applies to an app after the command. A null store considers only rules for all stores.
+     */
+    private @Nullable Throttle findThrottle(String app, @Nullable String store) {
         return after.match(
                 AppName.folded(app),
                 store == null ? "" : store,
                 command.origin().atMillis());
     }
 
-    /** A name such as {@code slot.cdc} may be in many stores. */
-    private String whereSkipped(RuleCommand.SkipHost command) {
+    /** Lists the stores that a skip-host command affects, because a name such as {@code slot.cdc} can be in many. */
+    private String describeAffectedStores(RuleCommand.SkipHost command) {
         Rules rule = Rules.of(List.of(new SkippedHost(command.host(), Expiry.NEVER, command.origin())));
         return EventText.whereSkipped(node.stores().all().stream()
                 .map(LiveStore::key)
@@ -201,7 +220,7 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                 .toList();
     }
 
-    private String stillSkipped(RuleCommand.RecoverHost command) {
+    private String describeRemainingSkips(RuleCommand.RecoverHost command) {
         String host = command.host().toLowerCase(Locale.ROOT);
         return EventText.stillSkipped(after.skippedHosts().stream()
                 .map(SkippedHost::host)
@@ -209,7 +228,9 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                 .toList());
     }
 
-    /** Whether two names can mean the same host of a store: one may lack the port, or the store. */
+    /**
+     * Returns whether two skip-host names can refer to the same host, given that either may omit the port or the store.
+     */
     private static boolean isSameHost(String one, String other) {
         String[] names = one.split(SkippedHost.STORE_SIGN, 2);
         String[] others = other.split(SkippedHost.STORE_SIGN, 2);
@@ -220,7 +241,7 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                         || others[0].startsWith(names[0] + ":"));
     }
 
-    /** Whether checks of this name can be answered; null stands for all stores. */
+    /** Returns whether a store has this name, or a fallback store answers for it. Null stands for all stores. */
     private boolean isStore(@Nullable String store) {
         return store == null
                 || node.stores().all().stream()
@@ -228,7 +249,7 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                                 || live.state().spec().policy().fallback());
     }
 
-    /** Rules have the names of stores without their types, so there can be several. */
+    /** Returns all stores with this name. Rules name a store without its type, so several stores can match. */
     private List<String> storesNamed(@Nullable String store) {
         return node.stores().all().stream()
                 .map(LiveStore::key)
@@ -237,23 +258,26 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                 .toList();
     }
 
-    private String ofStore(@Nullable String store) {
+    private String unknownStoreWarning(@Nullable String store) {
         List<String> names =
                 node.stores().all().stream().map(live -> live.key().name()).toList();
-        return with("There is no store " + store + ".", meant(String.valueOf(store), names, ""));
+        return appendSuggestion("There is no store " + store + ".", suggestName(String.valueOf(store), names, ""));
     }
 
-    /** Apps may be throttled before they ask for the first time: only what looks like a slip is worth a word. */
-    private @Nullable String ofApp(String app) {
+    /**
+     * Warns about an unknown app only if its name resembles a known one, because an app may be throttled before its
+     * first check.
+     */
+    private @Nullable String unknownAppWarning(String app) {
         Map<String, Long> known = node.counters().recentApps().lastSeconds();
         String folded = AppName.folded(app);
-        String meant = known == null || known.containsKey(folded) || folded.equals(AppName.ALL)
+        String suggestion = known == null || known.containsKey(folded) || folded.equals(AppName.ALL)
                 ? null
-                : meant(folded, known.keySet(), "");
-        return meant == null ? null : with(app + " has not asked freno lately.", meant);
+                : suggestName(folded, known.keySet(), "");
+        return suggestion == null ? null : appendSuggestion(app + " has not asked freno lately.", suggestion);
     }
 
-    private @Nullable String ofHost(String host) {
+    private @Nullable String unknownHostWarning(String host) {
         Set<String> hosts = new TreeSet<>();
         boolean isThere = false;
         for (LiveStore store : node.stores().all()) {
@@ -272,44 +296,45 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
         if (isThere) {
             return null;
         }
-        String meant = meant(host, hosts, "");
-        return with(
+        String suggestion = suggestName(host, hosts, "");
+        return appendSuggestion(
                 "No store has a host " + host + ", so this changes nothing now.",
-                meant == null && !host.contains(SkippedHost.STORE_SIGN)
-                        ? meant(InstanceKey.parse(host, InstanceKey.NO_PORT).host(), hosts, "")
-                        : meant);
+                suggestion == null && !host.contains(SkippedHost.STORE_SIGN)
+                        ? suggestName(
+                                InstanceKey.parse(host, InstanceKey.NO_PORT).host(), hosts, "")
+                        : suggestion);
     }
 
-    private static String with(String sentence, @Nullable String question) {
+    private static String appendSuggestion(String sentence, @Nullable String question) {
         return question == null ? sentence : sentence + " " + question;
     }
 
-    /** Asks whether somebody meant one of these names: one that goes on where theirs ends, or that is nearly the same. */
-    private static @Nullable String meant(String given, Collection<String> names, String which) {
+    /** Returns a "Did you mean" question with a name that extends the given name or differs by a typo, or null. */
+    private static @Nullable String suggestName(String given, Collection<String> names, String which) {
         String wanted = given.toLowerCase(Locale.ROOT);
-        int most = Math.min(MAX_SLIPS, wanted.length() / LETTERS_PER_SLIP);
+        int most = Math.min(MAX_TYPOS, wanted.length() / LETTERS_PER_TYPO);
         return names.stream()
                 .filter(name -> !name.equalsIgnoreCase(wanted))
-                .filter(name ->
-                        continues(wanted, name) || (slips(wanted, name) <= most && !isAnotherNumber(wanted, name)))
-                .min(Comparator.comparingInt(name -> slips(wanted, name)))
+                .filter(name -> isExtensionOf(wanted, name)
+                        || (editDistance(wanted, name) <= most && !differsOnlyInDigits(wanted, name)))
+                .min(Comparator.comparingInt(name -> editDistance(wanted, name)))
                 .map(name -> "Did you mean " + name + which + "?")
                 .orElse(null);
     }
 
-    private static boolean continues(String wanted, String name) {
+    private static boolean isExtensionOf(String wanted, String name) {
         return name.length() > wanted.length()
                 && name.toLowerCase(Locale.ROOT).startsWith(wanted)
                 && ".:".indexOf(name.charAt(wanted.length())) >= 0;
     }
 
-    /** Of job1 and job2, or of two addresses, both exist as a rule. */
-    private static boolean isAnotherNumber(String wanted, String name) {
+    /** Returns whether two names differ only in digits, like job1 and job2. That is usually not a typo. */
+    private static boolean differsOnlyInDigits(String wanted, String name) {
         return wanted.replaceAll("[0-9]+", "0")
                 .equals(name.toLowerCase(Locale.ROOT).replaceAll("[0-9]+", "0"));
     }
 
-    private static int slips(String wanted, String name) {
+    private static int editDistance(String wanted, String name) {
         return ConfigKeys.distance(wanted, name.toLowerCase(Locale.ROOT));
     }
 }

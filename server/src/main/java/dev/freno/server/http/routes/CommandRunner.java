@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Has the group carry out the commands of all routes, and answers with what came of them. Thread-safe. */
+/** Submits rule commands to the group, or forwards them to the leader, and builds the HTTP response. Thread-safe. */
 public final class CommandRunner {
     private final NodeParts node;
     private final Forwarder forwarder;
@@ -40,7 +40,7 @@ public final class CommandRunner {
         this.newRules = new RuleRateLimit(node.moments());
     }
 
-    /** Who gives a command, from where, when, and why. */
+    /** Returns who sent a command, from which address, when, and with what reason. */
     public RuleOrigin origin(Call call) throws Rejected {
         RequestContext context = call.context();
         return new RuleOrigin(
@@ -51,24 +51,24 @@ public final class CommandRunner {
     }
 
     /**
-     * Has the group commit a command, and answers with what came of it. Where this node does not lead, or ceases to before the
-     * command has changed anything, the leader is asked. Blocks until then, for some seconds at most.
+     * Commits a command and returns the response. The command is forwarded to the leader if this node is not the
+     * leader, or loses leadership before anything has changed. Blocks for a few seconds at most.
      */
     public Answer carryOut(Call call, RuleCommand command) throws Rejected {
         RequestContext context = call.context();
         Rules before = node.group().rules();
         CommandResult result = node.group().isLeading() ? propose(command, context) : new CommandResult.NoLeader();
-        if (result instanceof CommandResult.NoLeader && forwarder.passesOn(context.request())) {
+        if (result instanceof CommandResult.NoLeader && forwarder.mayForward(context.request())) {
             CommandResult tooMany = refuseTooMany(command, context);
             if (tooMany != null) {
                 return answer(context, command, tooMany, before);
             }
             Result passed =
                     RouteTable.await(forwarder.pass(AccessLevel.OPERATE, call.target(), Duration.ZERO, context));
-            if (passed instanceof Result.Answered(Answer leaders) && !isUnknownToLeader(command, leaders)) {
-                return leaders;
+            if (passed instanceof Result.Answered(Answer leaderAnswer) && !isUnknownToLeader(command, leaderAnswer)) {
+                return leaderAnswer;
             }
-            result = passed instanceof Result.LeadsHere ? propose(command, context) : result(passed, command);
+            result = passed instanceof Result.LeadsHere ? propose(command, context) : toCommandResult(passed, command);
         }
         return answer(context, command, result, before);
     }
@@ -76,7 +76,8 @@ public final class CommandRunner {
     private CommandResult propose(RuleCommand command, RequestContext context) {
         Rules rules = node.group().rules();
         if (rules.size() >= RuleRateLimit.MANY) {
-            // Not even proposed: nodes of an older version, which know no places that are kept, would apply it.
+            // Refuse before proposing: nodes of an older version reserve no room for full throttles, and would apply
+            // it.
             String refusal = rules.apply(rules.commandsFor(command).getFirst()).refusal();
             if (refusal != null) {
                 return new CommandResult.Refused(refusal);
@@ -95,12 +96,12 @@ public final class CommandRunner {
         return submit(node.group().rules().commandsFor(command));
     }
 
-    /** Refuses a command that takes a place among the rules if its client has taken too many lately; null if it may. */
+    /** Refuses a command that adds a rule if its client has recently added too many. Returns null if it may proceed. */
     private @Nullable CommandResult refuseTooMany(RuleCommand command, RequestContext context) {
         Rules rules = node.group().rules();
         boolean isNode = node.config().group().secrets().isEmpty() && NodeProtocol.isForwarded(context.request());
         return rules.size() < RuleRateLimit.MANY
-                        || !rules.takesPlace(rules.commandsFor(command).getFirst())
+                        || !rules.addsRule(rules.commandsFor(command).getFirst())
                         || newRules.tryAdd(context.sender(), isNode)
                 ? null
                 : new CommandResult.Busy("there are " + rules.size() + " rules, and one client can add "
@@ -109,8 +110,8 @@ public final class CommandRunner {
     }
 
     /**
-     * One after the other, for as long as each is committed: there may be rules for several spellings of a name. Once one has changed,
-     * nobody may be told that nothing has.
+     * Submits commands in order until one fails; there are several if a name is stored in several spellings. A failure
+     * after the first commit is reported as an unknown outcome, because "nothing has changed" would be false.
      */
     private CommandResult submit(List<RuleCommand> commands) {
         boolean hasChanged = false;
@@ -130,12 +131,12 @@ public final class CommandRunner {
         return new CommandResult.Committed();
     }
 
-    /** What came of a command that the leader did not carry out. */
-    private static CommandResult result(Result passed, RuleCommand command) {
+    /** Converts the result of a forwarded command that the leader did not confirm. */
+    private static CommandResult toCommandResult(Result passed, RuleCommand command) {
         return switch (passed) {
-            // Alertmanager tries again after a failure, and not after a refusal.
+            // Report a failure (503), because Alertmanager retries after that but not after a refusal (400).
             case Result.Answered _
-            when isOfAlert(command) -> new CommandResult.Failed("the leader runs an older freno: upgrade it first");
+            when isFromAlert(command) -> new CommandResult.Failed("the leader runs an older freno: upgrade it first");
             case Result.Answered _ ->
                 new CommandResult.Refused(
                         "the leader runs an older freno, which does not know exemptions: upgrade it first");
@@ -145,28 +146,28 @@ public final class CommandRunner {
         };
     }
 
-    /** A leader of an older version has no such route. */
-    private static boolean isUnknownToLeader(RuleCommand command, Answer leaders) {
-        return leaders.status() == HttpResponseStatus.NOT_FOUND.code()
+    /** Returns whether the leader responded with 404 because its older version lacks the route for this command. */
+    private static boolean isUnknownToLeader(RuleCommand command, Answer leaderAnswer) {
+        return leaderAnswer.status() == HttpResponseStatus.NOT_FOUND.code()
                 && (command instanceof RuleCommand.ExemptApp
                         || command instanceof RuleCommand.UnexemptApp
-                        || isOfAlert(command));
+                        || isFromAlert(command));
     }
 
-    private static boolean isOfAlert(RuleCommand command) {
+    private static boolean isFromAlert(RuleCommand command) {
         return command instanceof RuleCommand.OfApp of && of.alert() != null;
     }
 
     /**
-     * Reports the result of a command to its client, to the node that passed it on, and as an event.
+     * Reports the result of a command to its client, to the node that forwarded it, and as an event.
      *
-     * @param before the rules when it was given. If it changes nothing, there is no event
+     * @param before the rules before the command, used to suppress the event for an alert that changes nothing
      */
     private Answer answer(RequestContext context, RuleCommand given, CommandResult result, Rules before) {
         HttpServerRequest request = context.request();
         boolean leads = !(result instanceof CommandResult.NoLeader);
-        NodeProtocol.tellWhetherLeading(request, leads, node.group());
-        RuleCommand command = result instanceof CommandResult.Committed ? whole(given) : given;
+        NodeProtocol.putLeadershipHeader(request, leads, node.group());
+        RuleCommand command = result instanceof CommandResult.Committed ? withEffectiveValues(given) : given;
         Outcome outcome =
                 switch (result) {
                     case CommandResult.Committed committed -> Outcome.DONE;
@@ -176,20 +177,21 @@ public final class CommandRunner {
                     case CommandResult.NoLeader none -> new Outcome.NotDone("no leader");
                     case CommandResult.Unknown unknown -> new Outcome.Unknown(unknown.why());
                 };
-        boolean isNews =
-                node.events().wantsAllCommands() || !before.isNoNews(given) || !(outcome instanceof Outcome.Done);
+        boolean isNews = node.events().wantsAllCommands()
+                || !before.isRedundantAlertCommand(given)
+                || !(outcome instanceof Outcome.Done);
         if ((leads || !NodeProtocol.isForwarded(request)) && isNews) {
             node.events().publish(new Event.RuleCommanded(command, context.sender(), outcome));
         }
         return switch (result) {
-            case CommandResult.Committed committed -> done(command, request.method(), before);
+            case CommandResult.Committed committed -> successResponse(command, request.method(), before);
             case CommandResult.Refused refused -> Answer.general(HttpResponseStatus.BAD_REQUEST.code(), refused.why());
             case CommandResult.Busy busy -> unavailable("Too busy, nothing has changed: " + busy.why());
             case CommandResult.Failed failed -> unavailable("Not done, nothing has changed: " + failed.why());
             case CommandResult.Unknown unknown ->
                 unavailable("Outcome unknown, the command may or may not have been applied: " + unknown.why());
             case CommandResult.NoLeader none -> {
-                forwarder.nameLeader(request);
+                forwarder.putLeaderHeader(request);
                 yield unavailable(
                         node.group().status().forced()
                                 ? "No leader: nothing has changed. Leadership is forced here, which commits nothing:"
@@ -203,8 +205,11 @@ public final class CommandRunner {
         return Answer.general(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), message);
     }
 
-    /** The answer to a command that has taken effect. For POST and DELETE, which the original does not have, it contains a sentence. */
-    private Answer done(RuleCommand command, HttpMethod method, Rules before) {
+    /**
+     * Builds the response to a committed command. For POST and DELETE, which the original freno lacks, the response
+     * also describes the effect.
+     */
+    private Answer successResponse(RuleCommand command, HttpMethod method, Rules before) {
         Rules after = node.group().rules().activeAt(node.moments().now().epochMillis());
         CommandEffect effect = new CommandEffect(
                 node, command, before.activeAt(command.origin().atMillis()), after);
@@ -215,12 +220,12 @@ public final class CommandRunner {
                 : Answer.json(JsonWriter.object()
                         .put("StatusCode", HttpResponseStatus.OK.code())
                         .put("Message", "OK")
-                        .putKnown("Done", isRead ? null : effect.done())
+                        .putKnown("Done", isRead ? null : effect.describe())
                         .putKnown("Warning", warning));
     }
 
-    /** Adds the share and the end that the throttle in force has, if the command has none. */
-    private RuleCommand whole(RuleCommand command) {
+    /** Fills in the ratio and expiry of a throttle command from the resulting rule, if the command omitted them. */
+    private RuleCommand withEffectiveValues(RuleCommand command) {
         if (!(command instanceof RuleCommand.ThrottleApp open) || (open.ratio() != null && open.expiry() != null)) {
             return command;
         }

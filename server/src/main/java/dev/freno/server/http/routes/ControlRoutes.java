@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Throttle, exempt, skip, and the ends of these: a request becomes a {@link RuleCommand}, which a {@link CommandRunner} has the group
- * carry out.
+ * The routes that throttle or exempt an app and skip a host, and that undo these rules. Each request becomes a
+ * {@link RuleCommand}, which the {@link CommandRunner} submits to the group.
  */
 final class ControlRoutes {
     private static final long DEFAULT_SKIP_MINUTES = 60;
@@ -32,7 +32,7 @@ final class ControlRoutes {
 
     private static final String STORE = "store";
 
-    /** The same in the queries of the original. Older leaders know no other name there. */
+    /** The original freno's query parameter for the store. Leaders of older versions accept only this name. */
     private static final String STORE_NAME = "store_name";
 
     private final NodeParts node;
@@ -43,91 +43,91 @@ final class ControlRoutes {
         this.runner = runner;
     }
 
-    /** What a request commands. */
+    /** Parses a request into a command. */
     @FunctionalInterface
-    private interface Reader {
-        RuleCommand read(Call call) throws Rejected;
+    private interface CommandParser {
+        RuleCommand parse(Call call) throws Rejected;
     }
 
-    /** Without ratio and TTL nothing of an earlier rule is kept: the whole app, for the default time. */
+    /** Throttles an app. With neither a ratio nor a TTL, the throttle is reset to a ratio of 1 and the default TTL. */
     Answer throttle(Call call) throws Rejected {
-        return command(call, Set.of(RATIO, REASON, STORE, TTL), said -> {
-            String ratio = said.anywhere(RATIO);
-            String ttl = said.anywhere(TTL);
-            boolean isAnew = ratio == null && ttl == null;
+        return runCommand(call, Set.of(RATIO, REASON, STORE, TTL), sent -> {
+            String ratio = sent.pathOrQuery(RATIO);
+            String ttl = sent.pathOrQuery(TTL);
+            boolean usesDefaults = ratio == null && ttl == null;
             Expiry byDefault = expiry(node.config().defaultThrottleTtl().toMinutes());
             return new RuleCommand.ThrottleApp(
-                    Parameters.foreignApp(said.parameter("app"), "throttled"),
-                    store(said),
-                    isAnew ? Double.valueOf(1) : ratio == null ? null : Double.valueOf(Parameters.ratio(ratio)),
-                    isAnew ? byDefault : ttl == null ? null : expiry(Parameters.ttlMinutes(ttl)),
+                    Parameters.nonInternalApp(sent.parameter("app"), "throttled"),
+                    store(sent),
+                    usesDefaults ? Double.valueOf(1) : ratio == null ? null : Double.valueOf(Parameters.ratio(ratio)),
+                    usesDefaults ? byDefault : ttl == null ? null : expiry(Parameters.ttlMinutes(ttl)),
                     byDefault,
-                    runner.origin(said));
+                    runner.origin(sent));
         });
     }
 
     Answer unthrottle(Call call) throws Rejected {
-        return command(
+        return runCommand(
                 call,
                 Set.of(REASON, STORE),
-                said -> new RuleCommand.UnthrottleApp(
-                        Parameters.app(said.parameter("app")), store(said), runner.origin(said)));
+                sent -> new RuleCommand.UnthrottleApp(
+                        Parameters.app(sent.parameter("app")), store(sent), runner.origin(sent)));
     }
 
     Answer exempt(Call call) throws Rejected {
-        return command(call, Set.of(REASON, STORE, TTL), said -> {
-            String ttl = said.anywhere(TTL);
+        return runCommand(call, Set.of(REASON, STORE, TTL), sent -> {
+            String ttl = sent.pathOrQuery(TTL);
             return new RuleCommand.ExemptApp(
-                    Parameters.foreignApp(said.parameter("app"), "exempt"),
-                    store(said),
+                    Parameters.nonInternalApp(sent.parameter("app"), "exempt"),
+                    store(sent),
                     expiry(ttl == null ? Exemption.USUAL_MINUTES : Parameters.exemptionMinutes(ttl)),
-                    runner.origin(said));
+                    runner.origin(sent));
         });
     }
 
     Answer unexempt(Call call) throws Rejected {
-        return command(
+        return runCommand(
                 call,
                 Set.of(REASON, STORE),
-                said -> new RuleCommand.UnexemptApp(
-                        Parameters.app(said.parameter("app")), store(said), runner.origin(said)));
+                sent -> new RuleCommand.UnexemptApp(
+                        Parameters.app(sent.parameter("app")), store(sent), runner.origin(sent)));
     }
 
-    /** No host is skipped for ever: a TTL of 0 means the default, as it always did. */
+    /** Skips a host. A host is never skipped permanently: a TTL of 0 means the default, as in the original freno. */
     Answer skip(Call call) throws Rejected {
-        return command(call, Set.of(REASON, TTL), said -> {
-            String ttl = said.anywhere(TTL);
+        return runCommand(call, Set.of(REASON, TTL), sent -> {
+            String ttl = sent.pathOrQuery(TTL);
             long minutes = ttl == null ? 0 : Parameters.ttlMinutes(ttl);
             return new RuleCommand.SkipHost(
-                    Parameters.host(said.parameter("hostName")),
+                    Parameters.host(sent.parameter("hostName")),
                     expiry(minutes == 0 ? DEFAULT_SKIP_MINUTES : minutes),
-                    runner.origin(said));
+                    runner.origin(sent));
         });
     }
 
     Answer recover(Call call) throws Rejected {
-        return command(
+        return runCommand(
                 call,
                 Set.of(REASON),
-                said -> new RuleCommand.RecoverHost(Parameters.host(said.parameter("hostName")), runner.origin(said)));
+                sent -> new RuleCommand.RecoverHost(Parameters.host(sent.parameter("hostName")), runner.origin(sent)));
     }
 
     /**
-     * Has a command carried out with what its body says, such as {@code {"ttlMinutes":30,"reason":"index build"}}. That means the same as
-     * a query does, and becomes one: so a command is passed on to the leader without a body, and read in one way. Of a parameter that is
-     * there twice, the first counts.
+     * Runs a command whose parameters may be in a JSON body, such as {@code {"ttlMinutes":30,"reason":"index build"}}.
+     * The body's fields are appended to the query, so that commands are parsed in one way and forwarded without a body.
+     * If a parameter occurs twice, the first is used.
      *
-     * @param keys what the body may say; what the path says it does not
+     * @param keys the fields that the body may have, unless they are parameters of the path
      */
-    private Answer command(Call call, Set<String> keys, Reader reader) throws Rejected {
+    private Answer runCommand(Call call, Set<String> keys, CommandParser parser) throws Rejected {
         HttpServerRequest request = call.context().request();
         StringBuilder target = new StringBuilder(call.target());
         if (!HttpMethod.GET.equals(request.method()) && !HttpMethod.HEAD.equals(request.method())) {
             RequestBody.demandJson(request);
-            Set<String> known = new TreeSet<>(keys);
-            known.removeAll(call.parameters().keySet());
+            Set<String> allowedKeys = new TreeSet<>(keys);
+            allowedKeys.removeAll(call.parameters().keySet());
             if (call.body().length() > 0) {
-                addQuery(target, call.body(), known);
+                addQuery(target, call.body(), allowedKeys);
             }
         }
         String store = call.query(STORE);
@@ -137,19 +137,19 @@ final class ControlRoutes {
         if (store != null) {
             addQuery(target, STORE, store);
         }
-        Call whole = call.with(target.toString());
-        return runner.carryOut(whole, reader.read(whole));
+        Call withQuery = call.with(target.toString());
+        return runner.carryOut(withQuery, parser.parse(withQuery));
     }
 
-    /** Adds what a body says to a target. */
-    private static void addQuery(StringBuilder target, Buffer body, Set<String> known) throws Rejected {
-        for (Map.Entry<String, @Nullable Object> said :
+    /** Appends the fields of a JSON body to a target as query parameters. */
+    private static void addQuery(StringBuilder target, Buffer body, Set<String> allowedKeys) throws Rejected {
+        for (Map.Entry<String, @Nullable Object> field :
                 RequestBody.object(body.getBytes()).entrySet()) {
-            String key = said.getKey();
-            Object value = said.getValue();
-            if (!known.contains(key)) {
+            String key = field.getKey();
+            Object value = field.getValue();
+            if (!allowedKeys.contains(key)) {
                 throw Rejected.badInput(
-                        Rejected.quoted(key) + " is no key here; possible keys: " + String.join(", ", known));
+                        Rejected.quoted(key) + " is no key here; possible keys: " + String.join(", ", allowedKeys));
             }
             if (value instanceof Map || value instanceof List) {
                 throw Rejected.badInput(Rejected.quoted(key) + " has a value that is neither a text nor a number");

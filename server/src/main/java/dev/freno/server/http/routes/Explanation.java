@@ -30,17 +30,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a check would be answered, in sentences that somebody understands who has only them. The first follows from the
- * verdict alone, so that it says what the check does. Pure.
+ * Explains in plain sentences how a check would be answered, for {@code /explain}. The first sentence is derived from
+ * the verdict, so it always agrees with the real check. Has no side effects.
  *
- * @param report the store's, null where it is not served
- * @param leader the name of the node that leads, as this one knows it; empty for none
+ * @param report the report of the store; null if the store is not being served
+ * @param leader the name of the leader as known to this node; empty if there is none
  */
 record Explanation(Explained explained, @Nullable StoreReport report, String leader) {
-    /** How many hosts are named; of others it is told how many there are. */
+    /** The maximum number of hosts that an explanation lists by name. Further hosts are only counted. */
     private static final int MAX_HOSTS = 50;
 
-    /** The verdict, a text to paste into a chat, and the steps on the way, in the order in which a check takes them. */
+    /** Returns the verdict, a summary to paste into a chat, and the steps of the decision in their order. */
     JsonWriter json() {
         String share = explained.isDrawn() && explained.rule() != null
                 ? " This is for the checks that a rule lets through: " + EventText.of(explained.rule()) + "."
@@ -56,25 +56,25 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         JsonWriter json = JsonWriter.object()
                 .put("StatusCode", VerdictText.status(explained.verdict()).code())
                 .put("Reason", explained.verdict().reason())
-                .put("Text", headline() + dormant() + share + notes)
+                .put("Text", headline() + describeDormancy() + share + notes)
                 .putKnown("Advice", advice == null ? null : advice.plainRemedy())
                 .openArray("Steps");
-        step(
+        putStep(
                 json,
                 "leader",
                 explained.evidence().leading()
                         ? "This node, " + leader + ", leads the group."
                         : "This node does not lead the group" + (leader.isEmpty() ? "." : "; " + leader + " does."));
         if (explained.request().lowPriority()) {
-            step(
+            putStep(
                     json,
                     "priority",
                     "The check has low priority. Within the last second, other checks were "
                             + (explained.evidence().lowPriorityMarked() ? "refused, so it is, too." : "not refused."));
         }
-        step(json, "rules", rules());
+        putStep(json, "rules", describeRules());
         if (report == null) {
-            step(
+            putStep(
                     json,
                     "store",
                     "There is no store " + explained.request().storeType() + "/"
@@ -85,7 +85,7 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         return json;
     }
 
-    private static void step(JsonWriter json, String name, String text) {
+    private static void putStep(JsonWriter json, String name, String text) {
         json.openObject().put("Step", name).put("Text", text).closeObject();
     }
 
@@ -95,11 +95,11 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         return switch (explained.verdict()) {
             case Verdict.Measured measured ->
                 measured.allows()
-                        ? app + " may write to " + store + " now: " + text(measured.decisive()) + "."
-                        : app + " must wait on " + store + ": " + cause(measured) + ".";
+                        ? app + " may write to " + store + " now: " + describeFinding(measured.decisive()) + "."
+                        : app + " must wait on " + store + ": " + describeCause(measured) + ".";
             case Verdict.Exempt exempt ->
-                app + " may write to " + store + " although it would have to wait: " + cause(exempt.refusal()) + "; "
-                        + EventText.of(exempt.rule()) + ".";
+                app + " may write to " + store + " although it would have to wait: " + describeCause(exempt.refusal())
+                        + "; " + EventText.of(exempt.rule()) + ".";
             case Verdict.AppDenied denied -> app + " must wait on " + store + ": " + EventText.of(denied.rule()) + ".";
             case Verdict.LowPriorityDenied denied ->
                 app + " must wait on " + store
@@ -114,8 +114,8 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         };
     }
 
-    /** A check that a rule refuses does not wait. */
-    private String dormant() {
+    /** Returns a sentence about a dormant store, unless the check is refused before it would wait for new values. */
+    private String describeDormancy() {
         return report != null
                         && report.dormant()
                         && (explained.verdict() instanceof Verdict.Measured
@@ -124,7 +124,7 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
                 : "";
     }
 
-    private String cause(Verdict.Measured measured) {
+    private String describeCause(Verdict.Measured measured) {
         Verdict.Dependency blocker = measured.blocker();
         if (blocker != null) {
             return "it requires " + blocker.store().name() + ", where a check is answered '"
@@ -132,10 +132,10 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         }
         return measured.reason() == Reason.SHARE_DOMAIN
                 ? "another leader of the share domain reports it as unhealthy"
-                : text(VerdictText.telling(measured));
+                : describeFinding(VerdictText.telling(measured));
     }
 
-    private String rules() {
+    private String describeRules() {
         return "Rules for "
                 + String.join(", then ", AppName.governing(explained.request().app())) + ": "
                 + (explained.rule() == null ? "none." : EventText.of(explained.rule()) + ".")
@@ -145,7 +145,7 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
                         : "");
     }
 
-    /** What the store's values rest on: each metric, its hosts, and where these come from. */
+    /** Writes the steps that explain a store: each metric, its hosts, and the inventory that lists them. */
     private void putStore(JsonWriter json, StoreReport store) {
         List<MetricSpec> metrics = store.state().spec().metrics();
         List<Finding> findings =
@@ -153,31 +153,34 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         for (int i = 0; i < metrics.size(); i++) {
             Finding finding = findings.get(i);
             boolean hasAge = finding.ageNanos() != Finding.NO_AGE;
-            step(json, "metric", sentence(finding) + (hasAge ? "; asked " + ago(finding.ageNanos()) : "") + ".");
-            step(
+            putStep(
+                    json,
+                    "metric",
+                    describeAsSentence(finding) + (hasAge ? "; asked " + ago(finding.ageNanos()) : "") + ".");
+            putStep(
                     json,
                     "hosts",
-                    hosts(
+                    describeHosts(
                             metrics.get(i),
                             store.hosts(metrics.get(i), explained.evidence().now())));
         }
         Diagnosis diagnosis = store.diagnosis();
         if (diagnosis != null) {
-            step(
+            putStep(
                     json,
                     "situation",
                     "The situation is '" + diagnosis.situation().title() + "': " + diagnosis.detail() + ".");
         }
-        store.notes().forEach(note -> step(json, note.name(), note.text()));
+        store.notes().forEach(note -> putStep(json, note.name(), note.text()));
         if (store.dormant()) {
-            step(
+            putStep(
                     json,
                     "dormant",
                     "The store is dormant, because no client has asked about it for a minute: a check waits for new values.");
         }
         InventoryState inventory = store.inventory();
         Long confirmed = inventory.confirmedAtNanos();
-        step(
+        putStep(
                 json,
                 "inventory",
                 "The hosts come from " + inventory.source()
@@ -186,35 +189,37 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
                                 : ": " + inventory.hosts() + ", as of " + ago(nowNanos() - confirmed))
                         + (inventory.isFailing() ? ". Since then it fails: " + inventory.failure() : "") + ".");
         if (!explained.evidence().shareDomainHealthy()) {
-            step(json, "share", "Another leader of the share domain reports the store as unhealthy.");
+            putStep(json, "share", "Another leader of the share domain reports the store as unhealthy.");
         }
     }
 
-    /** The same at the beginning of a sentence, where the name of a host stays as it is. */
-    private String sentence(Finding finding) {
-        String text = text(finding);
+    /** Describes a finding with an initial capital letter, unless the text starts with a host name. */
+    private String describeAsSentence(Finding finding) {
+        String text = describeFinding(finding);
         return text.startsWith(finding.host() + " ") ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
-    private String hosts(MetricSpec metric, List<HostReading> hosts) {
+    private String describeHosts(MetricSpec metric, List<HostReading> hosts) {
         long counted = hosts.stream()
                 .filter(host -> host.status(metric.freshnessNanos(), nowNanos()) == HostStatus.COUNTED)
                 .count();
-        String named =
-                hosts.stream().limit(MAX_HOSTS).map(host -> host(host, metric)).collect(Collectors.joining(" "));
+        String named = hosts.stream()
+                .limit(MAX_HOSTS)
+                .map(host -> describeHost(host, metric))
+                .collect(Collectors.joining(" "));
         int more = hosts.size() - MAX_HOSTS;
         return counted + " of " + hosts.size() + " hosts count" + (hosts.isEmpty() ? "." : ": ") + named
                 + (more > 0 ? " And " + more + " more." : "");
     }
 
-    private String host(HostReading host, MetricSpec metric) {
+    private String describeHost(HostReading host, MetricSpec metric) {
         String reading =
                 switch (host.reading()) {
                     case Reading.Value value ->
-                        " " + value(value.value(), metric, value.note()) + ", asked "
+                        " " + describeValue(value.value(), metric, value.note()) + ", asked "
                                 + ago(nowNanos() - value.atNanos());
                     case Reading.Failure failure ->
-                        " has no value: " + failure.kind().text() + detail(failure.detail()) + ", asked "
+                        " has no value: " + failure.kind().text() + parenthesize(failure.detail()) + ", asked "
                                 + ago(nowNanos() - failure.atNanos());
                     case null -> " has not been read yet";
                 };
@@ -232,7 +237,7 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         return host.host() + reading + why + ".";
     }
 
-    private static String detail(@Nullable Object text) {
+    private static String parenthesize(@Nullable Object text) {
         return text == null ? "" : " (" + text + ")";
     }
 
@@ -244,8 +249,8 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         return EventText.time(Duration.ofNanos(Math.max(0, nanos))) + " ago";
     }
 
-    /** What a check finds of a metric, with the threshold, as a part of a sentence. */
-    private String text(Finding finding) {
+    /** Describes a metric's value or failure and its threshold, as a clause for a sentence. */
+    private String describeFinding(Finding finding) {
         MetricSpec metric = explained.evidence().store() == null
                 ? null
                 : explained.evidence().store().spec().metrics().stream()
@@ -257,14 +262,14 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         InstanceKey host = finding.host();
         FailureKind failure = finding.failure();
         String why = read != null && read.reading() instanceof Reading.Failure latest && latest.kind() == failure
-                ? detail(latest.detail())
+                ? parenthesize(latest.detail())
                 : "";
-        // Stores that have one metric need not name it.
+        // The metric named "default" is the store's only one, so its name is omitted.
         String ofMetric = finding.metric().equals(MetricSpec.DEFAULT_NAME) ? "" : " of " + finding.metric();
         String threshold = ", the threshold" + ofMetric + " is "
                 + EventText.amount(finding.threshold(), metric == null ? null : metric.unit());
         return switch (finding.reason()) {
-            case OK, THRESHOLD_EXCEEDED -> host + " " + value(finding.value(), metric, note) + threshold;
+            case OK, THRESHOLD_EXCEEDED -> host + " " + describeValue(finding.value(), metric, note) + threshold;
             case THRESHOLD_AHEAD -> host + " is " + VerdictText.of(finding.reason(), finding) + threshold;
             case STALE ->
                 host + " has no fresh value" + ofMetric + ": the last one is "
@@ -272,10 +277,10 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
             case PROBE_FAILED ->
                 host + " has no value" + ofMetric + (failure == null ? "" : ": " + failure.text() + why);
             case READ_ONLY ->
-                "its primary " + host + " is read-only" + detail(note) + ", so that a job could not write";
+                "its primary " + host + " is read-only" + parenthesize(note) + ", so that a job could not write";
             case RECOVERING ->
                 "it was behind, and has not been healthy for long enough: " + host + " "
-                        + value(finding.value(), metric, note);
+                        + describeValue(finding.value(), metric, note);
             case NO_HOSTS -> "it has no host that counts";
             case NOT_COLLECTED_YET -> "none of its hosts has been read yet";
             case APP_DENIED, LOW_PRIORITY, NO_SUCH_STORE, SHARE_DOMAIN, NO_LEADER, NO_APP, EXEMPT ->
@@ -284,15 +289,15 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
     }
 
     /**
-     * Follows the name of the host, or of what else follows the primary: of that the note is the news, and not the
-     * number.
+     * Describes a value, worded to follow the host's name. For a consumer such as a replication slot, the note comes
+     * before the number because it is more informative.
      */
-    private static String value(double value, @Nullable MetricSpec metric, @Nullable Note note) {
+    private static String describeValue(double value, @Nullable MetricSpec metric, @Nullable Note note) {
         String amount = EventText.amount(value, metric == null ? null : metric.unit());
         if (metric != null && metric.ask() == Ask.FOLLOWERS) {
             return note == null ? "is at " + amount : note + " (" + amount + ")";
         }
         return (metric != null && "s".equals(metric.unit()) ? "is " + amount + " behind" : "is at " + amount)
-                + detail(note);
+                + parenthesize(note);
     }
 }

@@ -36,14 +36,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Whether the node lives, who leads, what it has seen and counted, and what clients may want to know of its
- * configuration.
- */
+/** The routes that report on the node and its group: leadership, members, aggregated metrics and recent apps. */
 public final class NodeRoutes {
     private static final int DECIMALS = 6;
     private static final int BRIEF_DECIMALS = 3;
-    /** How many reasons are told why a configuration is refused: a broken file can have thousands. */
+    /** The maximum number of errors reported for a refused configuration. A broken file can have thousands. */
     private static final int MAX_REASONS = 20;
 
     private final Answer leads = Answer.json(JsonWriter.of("HTTP 200"));
@@ -63,7 +60,7 @@ public final class NodeRoutes {
         return Answer.json(JsonWriter.of(node.hostName()));
     }
 
-    /** The nodes of the group. What is not known of them is left out. Blocks if they are to be asked now. */
+    /** Lists the nodes of the group, omitting unknown fields. With {@code look=true}, blocks while they are queried. */
     Answer members(Call call) throws Rejected {
         GroupReport report = "true".equals(call.query("look")) ? node.group().look() : null;
         JsonWriter json = JsonWriter.object()
@@ -94,7 +91,7 @@ public final class NodeRoutes {
                 .putKnown("ClockAheadMillis", ahead == null ? null : ahead.toMillis());
     }
 
-    /** What each node has just said of itself, for {@code freno group status}. */
+    /** Writes the state that each node has just reported, for {@code freno group status}. */
     private static void putReport(JsonWriter json, GroupReport report) {
         json.putKnown("LeaderHttp", report.leaderHttp()).openArray("Nodes");
         report.nodes().forEach((name, state) -> {
@@ -120,7 +117,7 @@ public final class NodeRoutes {
         json.closeArray();
     }
 
-    /** Writes whether a node runs what its files say into an object. */
+    /** Writes the {@code Configuration} object, which shows whether the node is running what its files contain. */
     public static JsonWriter putConfiguration(JsonWriter json, ConfigStatus status) {
         return json.openObject("Configuration")
                 .put("Files", status.files())
@@ -157,7 +154,7 @@ public final class NodeRoutes {
                 .put("Domain", node.config().identity().domain())
                 .put("ShareDomain", node.config().identity().shareDomain())
                 .put("ShareDomainServices", leaders)
-                // With this node among the leaders, as the original has it.
+                // The list includes this node, as in the original freno.
                 .put(
                         "ShareDomainServicesList",
                         leaders == null
@@ -181,7 +178,8 @@ public final class NodeRoutes {
                                 .setScale(decimals, RoundingMode.HALF_EVEN)
                                 .toPlainString()
                         : "error: " + VerdictText.of(finding.reason(), finding);
-                // The first metric stands for the store, as in the original. Further ones have their names.
+                // The first metric is listed under the store's name, as in the original freno, and others as
+                // store/metric.
                 values.put(values.containsKey(name) ? name + "/" + finding.metric() : name, text);
             }
         }
@@ -202,30 +200,31 @@ public final class NodeRoutes {
     }
 
     /**
-     * Of the last minutes that the path names, else of all times.
+     * Lists the apps that sent checks, within the last {@code lastMinutes} if the path has that parameter.
      *
-     * @param answers of the other nodes to the same question: each remembers only the checks that it has answered
+     * @param answers the other nodes' replies to the same request, because each node records only the checks that it
+     *     answered
      */
     Answer recentApps(Call call, List<OtherNodes.PeerReply> answers) throws Rejected {
         String minutes = call.parameter("lastMinutes");
         SortedMap<String, LastCheck> checks =
                 node.counters().recentApps().report(minutes.isEmpty() ? 0 : Parameters.minutes(minutes));
         for (OtherNodes.PeerReply answer : answers) {
-            Fields known = answer instanceof OtherNodes.PeerReply.Answered answered
+            Fields peerChecks = answer instanceof OtherNodes.PeerReply.Answered answered
                     ? Fields.of(answered.body().toString(StandardCharsets.UTF_8))
                     : null;
-            if (known == null) {
+            if (peerChecks == null) {
                 continue;
             }
-            for (String asker : known.keySet()) {
-                Fields check = known.fields(asker);
+            for (String client : peerChecks.keySet()) {
+                Fields check = peerChecks.fields(client);
                 LastCheck last = new LastCheck(
                         (long) check.number("CheckedAtEpoch", 0), (long) check.number("MinutesSinceChecked", 0));
-                checks.merge(asker, last, (one, other) -> one.checkedAtEpoch() < other.checkedAtEpoch() ? other : one);
+                checks.merge(client, last, (one, other) -> one.checkedAtEpoch() < other.checkedAtEpoch() ? other : one);
             }
         }
         JsonWriter json = JsonWriter.object();
-        checks.forEach((asker, check) -> json.openObject(asker)
+        checks.forEach((client, check) -> json.openObject(client)
                 .put("CheckedAtEpoch", check.checkedAtEpoch())
                 .put("MinutesSinceChecked", check.minutesSinceChecked())
                 .closeObject());

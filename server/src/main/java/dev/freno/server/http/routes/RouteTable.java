@@ -41,24 +41,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every route of a node, in the order in which {@code /help} shows them. A path that is not exactly a route's is not found: no other case,
- * no trailing or double slash, no dot segments. Thread-safe.
+ * All HTTP routes of a node, in the order in which {@code /help} lists them. Paths must match exactly: a different
+ * case, a trailing or double slash, or a dot segment gives 404. Thread-safe.
  */
 public final class RouteTable {
     private static final Answer WHOLE_SERVER = Answer.options("GET, HEAD, POST, DELETE, OPTIONS");
     private static final String USE_POST =
             "commands are sent by POST or DELETE here: GET and HEAD are switched off (MutatingGet)";
 
-    /** How many answers at a time may wait for other nodes; more wait for their turn. */
+    /** The number of threads for requests that wait for other nodes. Further requests are queued. */
     private static final int MAX_WAITING = 32;
 
-    /** How many commands may be under way at a time: as many as can be passed on to the leader. Each has a thread, which waits. */
+    /** The maximum number of concurrent commands, equal to the number that can be forwarded. Each blocks one thread. */
     public static final int MAX_COMMANDS = Forwarder.Limits.DEFAULT.commands();
 
     private final WorkerExecutor reports;
-    private final WorkerExecutor past;
+    private final WorkerExecutor historyThread;
     private final WorkerExecutor waiting;
-    private final WorkerExecutor asked;
+    private final WorkerExecutor peerRequestThreads;
     private final WorkerExecutor commands;
     private final Semaphore commandRoom = new Semaphore(MAX_COMMANDS);
     private final OtherNodes others;
@@ -67,60 +67,66 @@ public final class RouteTable {
     private final boolean mutatingGet;
     private final List<Route> routes = new ArrayList<>();
 
-    /** Answers one request; on an event loop, so it must not block. Only for answers that go on and on: all others are a {@link Reply}. */
+    /**
+     * Handles a request asynchronously on an event loop, and must not block. It is meant for streaming responses; other
+     * routes implement {@link Reply}.
+     */
     @FunctionalInterface
     public interface Handler {
         Future<Answer> handle(Call call) throws Rejected;
     }
 
-    /** Answers one request. */
+    /** Computes the complete response to one request. */
     @FunctionalInterface
     public interface Reply {
         Answer to(Call call) throws Rejected;
     }
 
     /**
-     * A request as the handler of a route sees it.
+     * A request as it is passed to the handler of a route.
      *
-     * @param parameters of the path, decoded, by their names
-     * @param target path and query, and what a body has said in place of the query
-     * @param body of a command; empty for any other request
+     * @param parameters the decoded path parameters, by name
+     * @param target the path and query; for a command, the fields of its body may have been added to the query
+     * @param body the body of a command; empty for any other request
      */
     public record Call(Map<String, String> parameters, String target, RequestContext context, Buffer body) {
-        /** The same as if it had been sent with this target and no body. */
+        /** Returns a copy of this call with another target and no body. */
         public Call with(String other) {
             return new Call(parameters, other, context, Buffer.buffer());
         }
 
-        /** A path parameter; of one that the route does not have, an empty text. */
+        /** Returns a path parameter, or an empty string if the route has no such parameter. */
         public String parameter(String name) {
             return parameters.getOrDefault(name, "");
         }
 
-        /** A parameter of the path or, on a route without it, of the query; null where it is absent. */
-        public @Nullable String anywhere(String name) throws Rejected {
+        /**
+         * Returns a parameter from the path, or from the query if the route's path lacks it. Returns null if it is
+         * absent.
+         */
+        public @Nullable String pathOrQuery(String name) throws Rejected {
             String inPath = parameters.get(name);
             return inPath == null ? query(name) : inPath;
         }
 
-        /** A query parameter that is a name, or as short as one; null where it is absent. */
+        /** Returns a query parameter that may be no longer than a name (128 characters), or null if it is absent. */
         public @Nullable String query(String name) throws Rejected {
             return TargetText.query(target, TargetText.pathEnd(target), name);
         }
 
-        /** A query parameter of any length that a request can have; null where it is absent. */
+        /** Returns a query parameter of any length, or null if it is absent. */
         public @Nullable String text(String name) throws Rejected {
             return TargetText.queryText(target, TargetText.pathEnd(target), name);
         }
     }
 
     /**
-     * A path and what answers it.
+     * A path pattern with its handlers.
      *
-     * @param pattern segments that begin with a colon are parameters
-     * @param parameters their names
+     * @param pattern the path, in which segments that begin with a colon are parameters
+     * @param parameters the names of the path parameters
      * @param path the pattern as a regular expression, with a group for each parameter
-     * @param handlers in the order in which {@code Allow} names the methods
+     * @param handlers the handler for each method, in the order of the {@code Allow} header
      */
     private record Route(
             String pattern,
@@ -138,10 +144,10 @@ public final class RouteTable {
         this.node = parts;
         this.mutatingGet = parts.config().browsers().mutatingGet();
         this.reports = vertx.createSharedWorkerExecutor("freno-reports", 1);
-        this.past = vertx.createSharedWorkerExecutor("freno-history", 1);
+        this.historyThread = vertx.createSharedWorkerExecutor("freno-history", 1);
         this.waiting = vertx.createSharedWorkerExecutor("freno-waiting", MAX_WAITING);
-        this.asked = vertx.createSharedWorkerExecutor("freno-asked", MAX_WAITING);
-        NodeRoutes own = new NodeRoutes(parts);
+        this.peerRequestThreads = vertx.createSharedWorkerExecutor("freno-asked", MAX_WAITING);
+        NodeRoutes nodeRoutes = new NodeRoutes(parts);
         this.commands = vertx.createSharedWorkerExecutor("freno-commands", MAX_COMMANDS);
         this.commandRunner = new CommandRunner(parts, forwarder);
         ControlRoutes control = new ControlRoutes(parts, commandRunner);
@@ -151,30 +157,30 @@ public final class RouteTable {
         reply("/lb-check", OPEN, call -> Answer.OK);
         reply("/_ping", OPEN, call -> Answer.OK);
         reply("/status", OPEN, call -> Answer.OK);
-        reply("/leader-check", OPEN, call -> own.leaderCheck());
-        reply("/raft/leader", OBSERVE, call -> own.leader());
-        reply("/raft/state", OBSERVE, call -> own.state());
-        reply("/consensus/leader", OBSERVE, call -> own.leader());
-        reply("/consensus/state", OBSERVE, call -> own.state());
-        reply("/consensus/status", OBSERVE, call -> own.status());
-        reply("/hostname", OBSERVE, call -> own.hostName());
-        // Checks are answered ahead of the table, which has their level and names them in /help. What gets here only
-        // looks like one.
+        reply("/leader-check", OPEN, call -> nodeRoutes.leaderCheck());
+        reply("/raft/leader", OBSERVE, call -> nodeRoutes.leader());
+        reply("/raft/state", OBSERVE, call -> nodeRoutes.state());
+        reply("/consensus/leader", OBSERVE, call -> nodeRoutes.leader());
+        reply("/consensus/state", OBSERVE, call -> nodeRoutes.state());
+        reply("/consensus/status", OBSERVE, call -> nodeRoutes.status());
+        reply("/hostname", OBSERVE, call -> nodeRoutes.hostName());
+        // Checks are answered before this table is consulted. These entries provide their access level and their line
+        // in /help, so only a malformed check reaches them.
         reply("/check/:app/:storeType/:storeName", ASK, call -> Answer.NOT_FOUND);
         reply("/check-if-exists/:app/:storeType/:storeName", ASK, call -> Answer.NOT_FOUND);
         reply("/check-read/:app/:storeType/:storeName/:threshold", ASK, call -> Answer.NOT_FOUND);
         reply("/check-read-if-exists/:app/:storeType/:storeName/:threshold", ASK, call -> Answer.NOT_FOUND);
-        report("/aggregated-metrics", OBSERVE, own::aggregatedMetrics);
-        report("/metrics-health", ASK, call -> own.metricsHealth());
+        report("/aggregated-metrics", OBSERVE, nodeRoutes::aggregatedMetrics);
+        report("/metrics-health", ASK, call -> nodeRoutes.metricsHealth());
         command("/throttle-app/:app", control::throttle, control::unthrottle);
         command("/throttle-app/:app/ratio/:ratio", control::throttle, null);
         command("/throttle-app/:app/ttl/:ttlMinutes", control::throttle, null);
         command("/throttle-app/:app/ttl/:ttlMinutes/ratio/:ratio", control::throttle, null);
         command("/unthrottle-app/:app", control::unthrottle, null);
-        report("/throttled-apps", OBSERVE, call -> rules.ofApps(Rules::throttles));
+        report("/throttled-apps", OBSERVE, call -> rules.listAppRules(Rules::throttles));
         Reply recentApps = call -> {
             List<OtherNodes.PeerReply> answers = askOthers(call, call.target(), member -> true);
-            return make(() -> own.recentApps(call, answers));
+            return make(() -> nodeRoutes.recentApps(call, answers));
         };
         waiting("/recent-apps", OBSERVE, recentApps);
         waiting("/recent-apps/:lastMinutes", OBSERVE, recentApps);
@@ -190,21 +196,21 @@ public final class RouteTable {
         command("/exempt-app/:app", control::exempt, control::unexempt);
         command("/exempt-app/:app/ttl/:ttlMinutes", control::exempt, null);
         command("/unexempt-app/:app", control::unexempt, null);
-        report("/exempted-apps", OBSERVE, call -> rules.ofApps(Rules::exemptions));
-        waiting("/group", OBSERVE, own::members);
+        report("/exempted-apps", OBSERVE, call -> rules.listAppRules(Rules::exemptions));
+        waiting("/group", OBSERVE, nodeRoutes::members);
     }
 
-    /** Has the group carry out commands. */
+    /** Returns the runner that submits rule commands to the group. */
     public CommandRunner commandRunner() {
         return commandRunner;
     }
 
-    /** A route whose answer costs next to nothing. */
+    /** Adds a route whose response is cheap enough to be computed on the event loop. */
     public void reply(String pattern, AccessLevel access, Reply reply) {
         add(pattern, access, call -> Future.succeededFuture(reply.to(call)));
     }
 
-    /** A route whose answer grows with stores, rules or apps. */
+    /** Adds a route whose response grows with the number of stores, rules or apps. It runs on the report thread. */
     public void report(String pattern, AccessLevel access, Reply reply) {
         add(
                 pattern,
@@ -220,30 +226,30 @@ public final class RouteTable {
     }
 
     /**
-     * A route that changes what apps may do: by POST, and by GET where that is allowed.
+     * Adds a route that changes the rules. It accepts POST, and also GET and HEAD if {@code MutatingGet} is enabled.
      *
-     * @param undo what DELETE does, null for nothing
+     * @param undo the handler for DELETE; null if the route has none
      */
     private void command(String pattern, Reply reply, @Nullable Reply undo) {
         Map<HttpMethod, Handler> handlers = new LinkedHashMap<>();
         if (mutatingGet) {
-            handlers.put(HttpMethod.GET, blocking(reply));
-            handlers.put(HttpMethod.HEAD, blocking(reply));
+            handlers.put(HttpMethod.GET, onCommandThread(reply));
+            handlers.put(HttpMethod.HEAD, onCommandThread(reply));
         }
-        handlers.put(HttpMethod.POST, blocking(reply));
+        handlers.put(HttpMethod.POST, onCommandThread(reply));
         if (undo != null) {
-            handlers.put(HttpMethod.DELETE, blocking(undo));
+            handlers.put(HttpMethod.DELETE, onCommandThread(undo));
         }
         add(pattern, OPERATE, handlers);
     }
 
-    /** A command that is only sent by POST. */
+    /** Adds a command route that accepts only POST. */
     public void post(String pattern, Reply reply) {
-        add(pattern, OPERATE, Map.of(HttpMethod.POST, blocking(reply)));
+        add(pattern, OPERATE, Map.of(HttpMethod.POST, onCommandThread(reply)));
     }
 
-    /** On a thread for commands, once the body is there: a client that sends it slowly keeps no thread busy. */
-    private Handler blocking(Reply reply) {
+    /** Runs a handler on a command thread once the whole body has arrived, so that a slow client occupies no thread. */
+    private Handler onCommandThread(Reply reply) {
         return call -> call.context()
                 .body()
                 .whole()
@@ -266,42 +272,45 @@ public final class RouteTable {
                 .filter(segment -> segment.startsWith(":"))
                 .map(segment -> segment.substring(1))
                 .toList();
-        // A parameter may be empty, to be told so, but not as the last segment.
+        // An empty parameter matches, so that it gets a helpful error, but not in the last segment.
         String path =
                 pattern.replace(".", "\\.").replaceFirst(":[^/]+$", "([^/]+)").replaceAll(":[^/]+", "([^/]*)");
         routes.add(new Route(pattern, access, parameters, Pattern.compile(path), handlers));
     }
 
     /**
-     * A route whose answer takes several steps, some of which wait for other nodes: plain code on one of some threads for that. What other
-     * nodes ask has threads of its own, since it waits for none of them: otherwise two nodes could wait for each other.
+     * Adds a route whose handler may block while it waits for other nodes. Requests from other nodes use a separate
+     * thread pool, because otherwise two nodes could deadlock waiting for each other.
      */
     public void waiting(String pattern, AccessLevel access, Reply reply) {
         add(pattern, access, call -> {
-            WorkerExecutor threads = NodeProtocol.isForwarded(call.context().request()) ? asked : waiting;
+            WorkerExecutor threads = NodeProtocol.isForwarded(call.context().request()) ? peerRequestThreads : waiting;
             return threads.executeBlocking(() -> reply.to(call), false).map(Objects::requireNonNull);
         });
     }
 
     /**
-     * Makes a large answer on a thread that makes one at a time, because it can take tens of megabytes. For threads that may wait, as all
-     * that follows.
+     * Builds a large response on the single report thread, because each one can use tens of megabytes. Blocks, so it
+     * must not be called on an event loop.
      */
     public <T> T make(Callable<T> report) throws Rejected {
         return await(reports.executeBlocking(report, false));
     }
 
-    /** The same of what takes many such steps, on a thread of its own: monitoring and other nodes do not wait for them. */
+    /**
+     * Builds a response from the history on a separate thread, so that slow history queries do not delay monitoring and
+     * other nodes. Blocks, so it must not be called on an event loop.
+     */
     public <T> T makeOfPast(Callable<T> report) throws Rejected {
-        return await(past.executeBlocking(report, false));
+        return await(historyThread.executeBlocking(report, false));
     }
 
-    /** Asks some of the other nodes of the group, or none where the client wants to know what this one knows. */
-    public List<OtherNodes.PeerReply> askOthers(Call call, String question, Predicate<Member> whom) throws Rejected {
-        return "this".equals(call.query("nodes")) ? List.of() : await(others.ask(call.context(), question, whom));
+    /** Queries the selected other nodes and waits for their replies, unless the request has {@code nodes=this}. */
+    public List<OtherNodes.PeerReply> askOthers(Call call, String target, Predicate<Member> selected) throws Rejected {
+        return "this".equals(call.query("nodes")) ? List.of() : await(others.ask(call.context(), target, selected));
     }
 
-    /** Waits for what takes a limited time. Not for event loops. */
+    /** Blocks until a future completes, which must have its own timeout. Must not be called on an event loop. */
     static <T> T await(Future<T> future) throws Rejected {
         try {
             return Objects.requireNonNull(
@@ -314,7 +323,7 @@ public final class RouteTable {
         }
     }
 
-    /** Writes that a node did not tell what it knows of a stretch of time. */
+    /** Writes a JSON object that reports a node whose data for a time range is missing, and why. */
     public static void putMissing(JsonWriter json, String node, long fromMillis, long toMillis, String why) {
         json.openObject()
                 .put("Node", node)
@@ -324,25 +333,25 @@ public final class RouteTable {
                 .closeObject();
     }
 
-    /** The paths of all routes, and on request their levels. */
+    /** Lists the paths of all routes, with their access levels if the request has {@code levels=true}. */
     private Answer help(Call call) throws Rejected {
         Map<String, String> levels = new LinkedHashMap<>();
         routes.forEach(route -> levels.put(route.pattern(), route.access().text()));
         return Answer.json(JsonWriter.of("true".equals(call.query("levels")) ? levels : levels.keySet()));
     }
 
-    /** Answers a request; {@code target} is path and query as sent. */
+    /** Dispatches a request to its route. {@code target} is the path and query as sent. */
     public Future<Answer> answer(String target, RequestContext context) throws Rejected {
         HttpMethod method = context.request().method();
         boolean asksForMethods = HttpMethod.OPTIONS.equals(method);
         if (asksForMethods && target.equals(TargetText.WHOLE_SERVER)) {
             return Future.succeededFuture(WHOLE_SERVER);
         }
-        Route route = find(target);
+        Route route = findRoute(target);
         if (route == null) {
             throw Rejected.notFound();
         }
-        OtherSites.refuse(node, context.request(), route.access());
+        CrossSiteGuard.rejectCrossSite(node, context.request(), route.access());
         if (asksForMethods) {
             return Future.succeededFuture(Answer.options(route.methods()));
         }
@@ -367,18 +376,18 @@ public final class RouteTable {
     }
 
     /**
-     * What a client must be allowed to do for getting an answer, whatever the method. That a path is not there is told to
-     * those who may see what is.
+     * Returns the access level that a target requires, for any method. An unknown path requires the observe level, so
+     * that only authorized clients learn which paths exist.
      */
     public AccessLevel level(String target) {
         if (target.equals(TargetText.WHOLE_SERVER)) {
             return OPEN;
         }
-        Route route = find(target);
+        Route route = findRoute(target);
         return route == null ? OBSERVE : route.access();
     }
 
-    private @Nullable Route find(String target) {
+    private @Nullable Route findRoute(String target) {
         String path = target.substring(0, TargetText.pathEnd(target));
         return routes.stream()
                 .filter(route -> route.path().matcher(path).matches())

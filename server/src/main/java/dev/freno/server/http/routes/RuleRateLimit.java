@@ -11,22 +11,22 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bounds how many rules one client can add, once there are {@link #MANY}: {@link #AT_ONCE}, and then one each {@link #EACH}. A
- * client is a login, or else an address; with IPv6 a network, whose addresses one host can take as it likes. To change a rule or
- * to end it is free.
+ * Limits the rate at which one client can add rules once there are {@link #MANY}: a burst of {@link #AT_ONCE}, and then
+ * one per {@link #EACH}. Changing or removing a rule is not limited. A client is identified by its login, or else by
+ * its address; for IPv6 by its /64 network, because one host can use any address in it.
  *
  * <p>Thread-safe.
  */
 final class RuleRateLimit {
-    /** With fewer rules nobody is in anybody's way, and scripts may end and set theirs as often as they like. */
+    /** The number of rules from which the rate limit applies. Below it, scripts may add rules as fast as they like. */
     static final int MANY = 1_000;
 
-    /** A script may well throttle some hundred apps. */
+    /** How many rules a client may add in a burst. A legitimate script may throttle several hundred apps. */
     static final int AT_ONCE = 500;
 
     static final Duration EACH = Duration.ofSeconds(2);
 
-    /** A node passes on what several clients command. */
+    /** A forwarding node gets this multiple of a client's rate, because it forwards the commands of several clients. */
     private static final int CLIENTS_OF_A_NODE = 4;
 
     private static final int MAX_CLIENTS = 10_000;
@@ -35,7 +35,7 @@ final class RuleRateLimit {
 
     private final Moments moments;
 
-    /** By client, the instant at which it can add as many as ever again. */
+    /** For each client, the time at which its full burst allowance is restored. */
     private final Cache<String, AtomicLong> restedAt;
 
     RuleRateLimit(Moments moments) {
@@ -49,21 +49,21 @@ final class RuleRateLimit {
     }
 
     /**
-     * Whether this client may add one more, which then counts.
+     * Returns whether a client may add another rule, and if so charges it to the client's allowance.
      *
-     * @param isNode whether the sender says to be a node that passes a command on, in a group where none can prove it
+     * @param isNode whether the sender claims to be a forwarding node, in a group without a secret to verify that
      */
     boolean tryAdd(Sender sender, boolean isNode) {
         long now = moments.now().nanos();
         long cost = EACH.toNanos() / (isNode ? CLIENTS_OF_A_NODE : 1);
         AtomicLong rested = restedAt.get(client(sender) + (isNode ? " node" : ""), name -> new AtomicLong(now));
         while (true) {
-            long known = rested.get();
-            long next = Math.max(known - now, 0) + cost;
+            long previous = rested.get();
+            long next = Math.max(previous - now, 0) + cost;
             if (next > HORIZON_NANOS) {
                 return false;
             }
-            if (rested.compareAndSet(known, now + next)) {
+            if (rested.compareAndSet(previous, now + next)) {
                 return true;
             }
         }

@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 
-/** Lists the rules in force. */
+/** The routes that list the active throttles, exemptions and skipped hosts. */
 final class RuleRoutes {
     private static final String PERMANENT = "0001-01-01T00:00:00Z";
 
@@ -25,8 +25,8 @@ final class RuleRoutes {
         this.node = node;
     }
 
-    /** The throttles, or the exemptions, by app and store. */
-    Answer ofApps(Function<Rules, List<? extends AppRule>> which) {
+    /** Lists the active throttles or exemptions, by app and store. */
+    Answer listAppRules(Function<Rules, List<? extends AppRule>> which) {
         JsonWriter json = JsonWriter.object();
         List<? extends AppRule> active = which.apply(active());
         AppRule.byName(active).forEach(rule -> {
@@ -45,7 +45,7 @@ final class RuleRoutes {
         return Answer.json(json);
     }
 
-    /** All rules, each with where it comes from. */
+    /** Lists all active rules, each with who set it, when and why. */
     Answer all() {
         Rules rules = active();
         JsonWriter json = JsonWriter.object();

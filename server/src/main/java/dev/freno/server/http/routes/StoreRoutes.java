@@ -34,8 +34,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores as this node sees them, whether it leads or not: what a check of each finds, each metric with the hosts behind it, and
- * where the hosts come from. What has no value is left out. And, in words, what a check would be answered.
+ * The routes {@code /stores} and {@code /explain}. {@code /stores} shows this node's own view even on a follower: each
+ * store's verdict, its metrics with their hosts, and its inventory. Fields without a value are omitted.
  */
 final class StoreRoutes {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -53,7 +53,7 @@ final class StoreRoutes {
         for (LiveStore store : node.stores().all()) {
             StoreReport report = node.reports().apply(store.key());
             if (report != null) {
-                put(json.openObject(store.key().toString()), report);
+                putStore(json.openObject(store.key().toString()), report);
             }
         }
         return Answer.json(json);
@@ -62,15 +62,15 @@ final class StoreRoutes {
     Answer one(Call call) {
         String type = call.parameter("storeType");
         String name = call.parameter("storeName");
-        StoreReport report = report(type, name);
+        StoreReport report = findReport(type, name);
         return report == null
                 ? Answer.general(HttpResponseStatus.NOT_FOUND.code(), "No store " + Rejected.quoted(type + "/" + name))
-                : Answer.json(put(JsonWriter.object(), report));
+                : Answer.json(putStore(JsonWriter.object(), report));
     }
 
     /**
-     * What a check would be answered, and why, without asking it: nothing is drawn, counted or held back. The leader answers, as
-     * it does checks; where none is reached, the node that is asked says what it sees.
+     * Explains how a check would be answered, without side effects such as counting it. The request is forwarded to the
+     * leader like a check; if no leader is reachable, this node explains its own view.
      */
     Answer explain(Call call) throws Rejected {
         CheckRequest check = node.checker()
@@ -83,11 +83,10 @@ final class StoreRoutes {
                         "low".equals(call.query("p")),
                         CheckRequest.Origin.CLIENT));
         HttpServerRequest request = call.context().request();
-        if (!node.group().isLeading() && forwarder.passesOn(request)) {
+        if (!node.group().isLeading() && forwarder.mayForward(request)) {
             Result passed = RouteTable.await(forwarder.pass(
                     AccessLevel.OBSERVE, TargetText.originForm(request.uri()), Duration.ZERO, call.context()));
-            // Without a group secret, the leader does not know who may observe only here: then this node says what it
-            // sees.
+            // Without a group secret, the leader rejects this node's local token, so explain the local view.
             if (passed instanceof Result.Answered answered
                     && (answered.answer().status() != HttpResponseStatus.UNAUTHORIZED.code()
                             || call.context().caller().source() != Caller.Source.LOCAL_TOKEN)) {
@@ -99,9 +98,9 @@ final class StoreRoutes {
 
     private Answer explain(CheckRequest check, HttpServerRequest request) {
         GroupStatus status = node.group().status();
-        NodeProtocol.tellWhetherLeading(request, node.group().isLeading(), node.group());
+        NodeProtocol.putLeadershipHeader(request, node.group().isLeading(), node.group());
         Moment now = node.moments().now();
-        StoreReport found = report(check.storeType(), check.storeName());
+        StoreReport found = findReport(check.storeType(), check.storeName());
         StoreReport report = found == null ? null : found.lastKnown(now);
         Explained explained = node.checker()
                 .explain(
@@ -113,13 +112,13 @@ final class StoreRoutes {
         return Answer.json(new Explanation(explained, report, leader == null ? "" : leader).json());
     }
 
-    private @Nullable StoreReport report(String type, String name) {
+    private @Nullable StoreReport findReport(String type, String name) {
         LiveStore store = node.stores().find(type, name);
         return store == null ? null : node.reports().apply(store.key());
     }
 
-    /** Writes a store's keys into the object that is open, and closes it. */
-    private JsonWriter put(JsonWriter json, StoreReport report) {
+    /** Writes the fields of a store into the open JSON object, and closes the object. */
+    private JsonWriter putStore(JsonWriter json, StoreReport report) {
         Moment now = node.moments().now();
         Verdict.Measured verdict = report.verdict(now);
         Verdict.Dependency blocker = verdict.blocker();

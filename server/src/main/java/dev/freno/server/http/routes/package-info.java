@@ -1,6 +1,9 @@
 /**
- * All requests but checks. {@code RouteTable} lists the routes. {@code ControlRoutes} reads commands, and {@code CommandRunner} has
- * the group carry them out. The page and {@code freno watch} are told by {@code LiveStream} what {@code LiveView} puts into the {@code LiveSnapshot}.
+ * Handles all HTTP requests except checks. {@code RouteTable} lists the routes, and features add their own.
+ *
+ * <p>For example, {@code ControlRoutes} parses {@code POST /throttle-app/archive/ttl/30} into a command,
+ * {@code CommandRunner} submits the command to the group, and {@code CommandEffect} describes the result for the
+ * response.
  */
 @NullMarked
 package dev.freno.server.http.routes;

@@ -15,10 +15,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A complete answer. Its body is never changed once made, so constant answers are shared between requests and loops.
+ * A complete HTTP response. Its body is never modified, so constant responses are shared between event loops.
  *
- * @param body what GET gets; HEAD gets its length, or nothing where this is null
- * @param headers further ones, in their order
+ * @param body the body for GET; HEAD gets only its length, and no length if the body is null
+ * @param headers additional headers, in order
  */
 public record Answer(
         int status,
@@ -27,7 +27,7 @@ public record Answer(
         Map<CharSequence, String> headers) {
     public static final CharSequence JSON = HttpHeaders.createOptimized("application/json");
 
-    /** What changes at any moment: a cache that told it again would allow what is refused by now. */
+    /** The {@code Cache-Control} value for live data. A cached response could allow a check that is now refused. */
     public static final CharSequence NO_STORE = HttpHeaders.createOptimized("no-store");
 
     private static final AsciiString TEXT = AsciiString.cached("text/plain; charset=utf-8");
@@ -46,15 +46,15 @@ public record Answer(
     public static final Answer TOO_MUCH_UNREAD =
             general(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), "too many answers wait to be read: ask again later");
 
-    /** For a client that is gone: nobody gets it. */
+    /** A placeholder response for a client that has disconnected. It is never sent. */
     public static final Answer NOBODY_WAITS = empty(HttpResponseStatus.OK.code());
 
-    /** Without further headers. */
+    /** Creates a response without additional headers. */
     public Answer(int status, @Nullable CharSequence contentType, @Nullable Buffer body) {
         this(status, contentType, body, Map.of());
     }
 
-    /** {@code {"StatusCode":…,"Message":…}}. */
+    /** Creates a response with the standard JSON body {@code {"StatusCode":…,"Message":…}}. */
     public static Answer general(int status, String message) {
         return new Answer(
                 status,
@@ -81,12 +81,12 @@ public record Answer(
         return new Answer(status, null, EMPTY);
     }
 
-    /** The answer to OPTIONS. */
+    /** Creates the response to OPTIONS, which lists the allowed methods. */
     public static Answer options(String methods) {
         return new Answer(HttpResponseStatus.OK.code(), null, EMPTY, allow(methods));
     }
 
-    /** For a method that is not among those of a route; {@code instead} says what to do, null for nothing. */
+    /** Creates a 405 response. {@code instead} is an optional message that explains what the client should do. */
     public static Answer methodNotAllowed(String methods, @Nullable String instead) {
         int status = HttpResponseStatus.METHOD_NOT_ALLOWED.code();
         return instead == null
@@ -98,7 +98,7 @@ public record Answer(
         return Map.of(HttpHeaders.ALLOW, methods);
     }
 
-    /** Completes when the body has left, or never will. */
+    /** Sends this response. The future completes when the body has been written, or the write has failed. */
     public Future<Void> sendTo(HttpServerRequest request) {
         HttpServerResponse response = request.response().setStatusCode(status);
         if (contentType != null) {
@@ -111,7 +111,7 @@ public record Answer(
             response.putHeader(HttpHeaderNames.RETRY_AFTER, SOON);
         }
         if (status == HttpResponseStatus.UNAUTHORIZED.code()) {
-            // Scripts of a page ask for the login themselves, and say so: "Basic" would make the browser do it.
+            // The page's scripts show their own login form, and a Basic challenge would open the browser's dialog.
             boolean isScript = request.headers().contains(REQUESTED_WITH);
             response.putHeader(HttpHeaderNames.WWW_AUTHENTICATE, isScript ? List.of(BEARER) : CHALLENGES);
         }

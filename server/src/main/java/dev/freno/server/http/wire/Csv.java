@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a table that a spreadsheet can open (RFC 4180). A text that a spreadsheet would take for a formula gets an apostrophe in
- * front. For one thread.
+ * Writes a CSV table (RFC 4180) for spreadsheets. Text that a spreadsheet would treat as a formula is prefixed with an
+ * apostrophe. Not thread-safe.
  */
 public final class Csv {
     private static final CharSequence TYPE = HttpHeaders.createOptimized("text/csv; charset=utf-8");
@@ -23,15 +23,15 @@ public final class Csv {
     private final CsvWriter lines =
             CsvWriter.builder().lineDelimiter(LineDelimiter.CRLF).bufferSize(0).build(text);
 
-    /** With its first line. */
+    /** Starts a table with the given header row. */
     public Csv(List<String> header) {
         add(header);
     }
 
     /**
-     * Whether somebody wants a table in place of JSON.
+     * Returns whether the client requests CSV instead of JSON, by the query or the {@code Accept} header.
      *
-     * @param format what the query says, null for nothing
+     * @param format the query parameter {@code format}; null if absent
      */
     public static boolean isWanted(HttpServerRequest request, @Nullable String format) throws Rejected {
         if (format == null || format.isEmpty()) {
@@ -44,7 +44,7 @@ public final class Csv {
         return format.equals(FORMAT);
     }
 
-    /** A line of texts and numbers; a cell is empty for nothing, and for a number that is none. */
+    /** Adds a row of texts and numbers. Null, NaN and infinity become empty cells. */
     public void add(List<? extends @Nullable Object> line) {
         lines.writeRecord(line.stream().map(Csv::cell).toList());
     }

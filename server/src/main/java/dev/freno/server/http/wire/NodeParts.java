@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What requests are answered from.
+ * The components of a node that HTTP handlers need to answer requests.
  *
- * @param warnings what an operator has to know of this node: sentences without a full stop
+ * @param warnings supplies the node's current warnings for operators, as sentences without a final period
  */
 public record NodeParts(
         NodeConfig config,

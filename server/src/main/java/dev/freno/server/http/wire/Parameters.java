@@ -13,14 +13,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the texts of a request into values, strictly: what is not plainly right is rejected, and names the text. */
+/** Parses request parameters strictly. An invalid value is rejected with a message that quotes it. */
 public final class Parameters {
-    /** The longest TTL: ten years. */
+    /** The longest TTL of a rule: ten years. */
     static final long MAX_TTL_MINUTES = 10L * 365 * 24 * 60;
 
     private static final Duration DEFAULT_RANGE = Duration.ofHours(1);
 
-    /** Not {@code inf}, not {@code nan}, no hexadecimals, no blanks. */
+    /** Matches a decimal number, but not {@code inf}, {@code nan}, hexadecimal notation or blanks. */
     private static final Pattern NUMBER = Pattern.compile("[+-]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]+)?");
 
     private static final Pattern WHOLE_NUMBER = Pattern.compile("\\+?[0-9]{1,18}");
@@ -29,30 +29,30 @@ public final class Parameters {
     private static final Pattern MILLIS = Pattern.compile("[0-9]{1,15}");
     private static final Pattern AGO = Pattern.compile("-([0-9]{1,9})([smhd])");
 
-    /** A stretch of time, in milliseconds since 1970. It is not empty. */
+    /** A non-empty time range, in milliseconds since 1970. */
     public record TimeRange(long fromMillis, long toMillis) {}
 
     private Parameters() {}
 
-    /** The threshold of a read check: a finite number, 0 or more. */
+    /** Parses the threshold of a read check: a finite number, 0 or more. */
     public static double threshold(String text) throws Rejected {
         return number(text, Double.MAX_VALUE, "a threshold: a finite number of 0 or more");
     }
 
-    /** The share of checks that a throttle refuses: 0 to 1. */
+    /** Parses the fraction of checks that a throttle refuses, from 0 to 1. */
     public static double ratio(String text) throws Rejected {
         return number(text, 1, "a ratio: a number from 0 to 1");
     }
 
-    private static double number(String text, double most, String what) throws Rejected {
+    private static double number(String text, double max, String what) throws Rejected {
         double number = NUMBER.matcher(text).matches() ? Double.parseDouble(text) : Double.NaN;
-        if (!(number >= 0 && number <= most)) {
+        if (!(number >= 0 && number <= max)) {
             throw Rejected.badInput(Rejected.quoted(text) + " is not " + what);
         }
-        return number + 0.0; // no negative zero
+        return number + 0.0; // adding 0.0 turns -0.0 into 0.0
     }
 
-    /** How long a rule lasts, in whole minutes; 0 for permanent. */
+    /** Parses the TTL of a rule in whole minutes, where 0 means permanent. */
     public static long ttlMinutes(String text) throws Rejected {
         return wholeNumber(
                 text,
@@ -61,7 +61,7 @@ public final class Parameters {
                 "a TTL: whole minutes from 0 (permanent) to " + MAX_TTL_MINUTES + " (10 years)");
     }
 
-    /** How long an exemption lasts, in whole minutes: it always ends. */
+    /** Parses the duration of an exemption in whole minutes. An exemption cannot be permanent. */
     public static long exemptionMinutes(String text) throws Rejected {
         return wholeNumber(
                 text,
@@ -71,35 +71,35 @@ public final class Parameters {
                         + " (a day); give it anew where more is needed");
     }
 
-    /** How many minutes to look back, 0 or more. */
+    /** Parses the number of minutes that a report looks back, 0 or more. */
     public static long minutes(String text) throws Rejected {
         return wholeNumber(text, 0, Long.MAX_VALUE, "a number of minutes: a whole number of 0 or more");
     }
 
     /**
-     * How much of something a client wants: 1 to {@code most}.
+     * Parses a requested number of items, from 1 to {@code max}.
      *
-     * @param text null or empty for the usual number
-     * @param what is counted
+     * @param text the parameter; null or empty selects {@code defaultValue}
+     * @param what a description of the number for the error message
      */
-    public static int count(@Nullable String text, int usual, int most, String what) throws Rejected {
+    public static int count(@Nullable String text, int defaultValue, int max, String what) throws Rejected {
         return text == null || text.isEmpty()
-                ? usual
-                : (int) wholeNumber(text, 1, most, what + ": a whole number from 1 to " + most);
+                ? defaultValue
+                : (int) wholeNumber(text, 1, max, what + ": a whole number from 1 to " + max);
     }
 
-    private static long wholeNumber(String text, long least, long most, String what) throws Rejected {
+    private static long wholeNumber(String text, long min, long max, String what) throws Rejected {
         long number = WHOLE_NUMBER.matcher(text).matches() ? Long.parseLong(text) : -1;
-        if (number < least || number > most) {
+        if (number < min || number > max) {
             throw Rejected.badInput(Rejected.quoted(text) + " is not " + what);
         }
         return number;
     }
 
     /**
-     * The time zone of people who read the answer.
+     * Parses the time zone in which a response shows times.
      *
-     * @param text null or empty for UTC
+     * @param text the parameter; null or empty means UTC
      */
     public static ZoneId zone(@Nullable String text) throws Rejected {
         try {
@@ -110,7 +110,7 @@ public final class Parameters {
         }
     }
 
-    /** How long a client would wait: whole seconds, or a whole number and {@code ms}, {@code s} or {@code m}. */
+    /** Parses how long a check may wait: whole seconds, or a whole number with {@code ms}, {@code s} or {@code m}. */
     public static Duration waitTime(String text, Duration longest) throws Rejected {
         Matcher wait = WAIT.matcher(text);
         if (!wait.matches()) {
@@ -132,11 +132,11 @@ public final class Parameters {
     }
 
     /**
-     * Reads {@code from} and {@code to}: RFC 3339, with seconds or without; milliseconds since 1970; or how long ago, as
-     * {@code -90s}, {@code -30m}, {@code -2h}, {@code -1d}.
+     * Parses the parameters {@code from} and {@code to}. Each is an RFC 3339 time with or without seconds, milliseconds
+     * since 1970, or a relative time such as {@code -90s}, {@code -30m}, {@code -2h} or {@code -1d}.
      *
-     * @param from null or empty for an hour before the end
-     * @param to null or empty for now
+     * @param from the start; null or empty means an hour before the end
+     * @param to the end; null or empty means now
      */
     public static TimeRange timeRange(@Nullable String from, @Nullable String to, long nowMillis) throws Rejected {
         long end = to == null || to.isEmpty() ? nowMillis : instant(to, nowMillis);
@@ -171,7 +171,7 @@ public final class Parameters {
         }
     }
 
-    /** The name of an app, without blanks around it: nobody sees them in a list. */
+    /** Validates an app name and strips surrounding blanks, which would be invisible in a listing. */
     public static String app(String name) throws Rejected {
         if (name.isBlank()) {
             throw Rejected.badInput(Rejected.quoted(name) + " is not an app: a name is needed");
@@ -180,18 +180,20 @@ public final class Parameters {
     }
 
     /**
-     * The name of an app that is not freno's own.
+     * Validates an app name, and rejects the names that are reserved for freno's own checks.
      *
-     * @param what cannot be done with those
+     * @param what the refused action for the error message, such as "throttled"
      */
-    public static String foreignApp(String name, String what) throws Rejected {
+    public static String nonInternalApp(String name, String what) throws Rejected {
         if (AppName.isInternal(name)) {
             throw Rejected.badInput(Rejected.quoted(name) + " is an internal app of freno: it cannot be " + what);
         }
         return app(name);
     }
 
-    /** The store that a rule is limited to; null, for all stores, where the text is absent or empty. */
+    /**
+     * Validates the store that a rule is limited to. Returns null, meaning all stores, if the name is absent or empty.
+     */
     public static @Nullable String store(@Nullable String name) throws Rejected {
         if (name != null && name.indexOf('/') >= 0) {
             throw Rejected.badInput(Rejected.quoted(name) + " is not a store name: it has no type and no slash");
@@ -199,7 +201,7 @@ public final class Parameters {
         return name == null || name.isEmpty() ? null : name;
     }
 
-    /** Why a command is given; null where the text is absent or empty. */
+    /** Validates the reason given for a command. Returns null if the text is absent or blank. */
     public static @Nullable String reason(@Nullable String text) throws Rejected {
         if (text != null && text.codePointCount(0, text.length()) > RuleOrigin.MAX_REASON) {
             throw Rejected.badInput(Rejected.quoted(text) + " is too long: a reason has up to " + RuleOrigin.MAX_REASON
@@ -208,7 +210,10 @@ public final class Parameters {
         return text == null || text.isBlank() ? null : text.strip();
     }
 
-    /** A host name, or {@code host:port}, perhaps of one store; an IPv6 address without a port stands without brackets. */
+    /**
+     * Parses {@code host} or {@code host:port}, optionally with {@code @store}. An IPv6 address without a port is
+     * returned without brackets.
+     */
     public static String host(String text) throws Rejected {
         int store = text.indexOf(SkippedHost.STORE_SIGN);
         if (store > 0 && store < text.length() - 1) {
@@ -217,7 +222,7 @@ public final class Parameters {
         String name = text.startsWith("[") && text.endsWith("]") ? text.substring(1, text.length() - 1) : text;
         try {
             InstanceKey key = InstanceKey.parse(name, 1);
-            // What is stripped off would look as if the text had a port of its own.
+            // Compare with the stripped name, or surrounding blanks would be mistaken for an explicit port.
             return key.host().equals(name.strip()) ? key.host() : key.toString();
         } catch (IllegalArgumentException e) {
             throw Rejected.badInput(Rejected.quoted(text) + " is not a host name, an address, or host:port");

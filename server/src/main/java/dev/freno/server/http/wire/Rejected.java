@@ -2,7 +2,7 @@ package dev.freno.server.http.wire;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/** A request that is wrong in itself: nothing has been done for it, and this is its answer. */
+/** Thrown if a request is refused before it has had any effect. It carries the error response to send. */
 public final class Rejected extends Exception {
     private static final int MAX_QUOTED = 60;
 
@@ -13,7 +13,7 @@ public final class Rejected extends Exception {
         this.answer = answer;
     }
 
-    /** With a message in the form that all have. */
+    /** Creates a rejection with the standard JSON error body. */
     public static Rejected general(HttpResponseStatus status, String message) {
         return new Rejected(Answer.general(status.code(), message), message);
     }
@@ -30,12 +30,12 @@ public final class Rejected extends Exception {
         return general(HttpResponseStatus.BAD_REQUEST, message);
     }
 
-    /** The offending text in quotes, cut where it is long. */
+    /** Quotes client-supplied text for an error message, and truncates it if it is long. */
     public static String quoted(String text) {
         return text.length() <= MAX_QUOTED ? "'" + text + "'" : "'" + text.substring(0, MAX_QUOTED) + "…'";
     }
 
-    /** For people, as the answer has it. */
+    /** Returns the human-readable reason for the rejection. */
     public String why() {
         return String.valueOf(getMessage());
     }

@@ -16,50 +16,52 @@ import java.io.IOException;
 import java.util.Locale;
 
 /**
- * What comes after the head of a request. Only commands have a use for it, and theirs are small; all else is thrown away as
- * it comes, up to a bound. Confined to an event loop.
+ * Collects the body of a POST or DELETE request. The body of any other request is discarded as it arrives, up to a
+ * limit. Confined to one event loop.
  */
 public final class RequestBody {
-    /** The largest body of a command, in bytes. */
+    /** The maximum size of a command's body, in bytes. */
     public static final int MAX_KEPT = 4 << 10;
 
-    /** The largest message about alerts, in bytes: many alerts, each with all its labels and texts. */
+    /**
+     * The maximum size of an alert webhook's body, in bytes. One webhook can carry many alerts with all their labels.
+     */
     public static final int MAX_ALERTS = 1 << 20;
 
-    /** The beginning of the paths where such messages come. */
+    /** The path prefix of the alert webhooks. */
     public static final String ALERTS = "/alert/";
 
-    /** Of a request without one, or with one that nobody reads. */
+    /** The empty body of a request that has none, or whose body is discarded. */
     public static final RequestBody NONE = new RequestBody(0, new ByteBudget(0));
 
     private final Promise<Buffer> whole = Promise.promise();
-    private final int mostKept;
+    private final int maxKeptBytes;
     private final ByteBudget large;
     private Buffer kept = Buffer.buffer();
     private int taken;
     private boolean isOver;
 
-    private RequestBody(int mostKept, ByteBudget large) {
-        this.mostKept = mostKept;
+    private RequestBody(int maxKeptBytes, ByteBudget large) {
+        this.maxKeptBytes = maxKeptBytes;
         this.large = large;
     }
 
     /**
-     * Takes what comes. To be called before anything else is waited for.
+     * Starts reading the body of a request. Call it before any asynchronous step, or parts of the body are lost.
      *
-     * @param most the bytes that are thrown away without complaint
-     * @param large has room for what messages about alerts have beyond {@link #MAX_KEPT}, until they are answered: anybody can send
-     *     them, since they come before it is known who asks
-     * @param cut called at each part that comes after these
+     * @param maxBytes how many bytes are read before {@code cut} is called; alert webhooks get {@link #MAX_ALERTS} more
+     * @param large the shared budget for the bytes of alert webhooks beyond {@link #MAX_KEPT}. It is needed because
+     *     bodies are buffered before their sender is authenticated
+     * @param cut called for each chunk that exceeds the limit
      */
-    public static RequestBody of(HttpServerRequest request, int most, ByteBudget large, Runnable cut) {
-        if (!mayFollow(request)) {
+    public static RequestBody of(HttpServerRequest request, int maxBytes, ByteBudget large, Runnable cut) {
+        if (!mayHaveBody(request)) {
             return NONE;
         }
         boolean keeps = HttpMethod.POST.equals(request.method()) || HttpMethod.DELETE.equals(request.method());
-        boolean isOfAlerts = keeps && request.uri().startsWith(ALERTS);
-        RequestBody body = keeps ? new RequestBody(isOfAlerts ? MAX_ALERTS : MAX_KEPT, large) : NONE;
-        int[] left = {isOfAlerts ? MAX_ALERTS + most : most};
+        boolean isAlertWebhook = keeps && request.uri().startsWith(ALERTS);
+        RequestBody body = keeps ? new RequestBody(isAlertWebhook ? MAX_ALERTS : MAX_KEPT, large) : NONE;
+        int[] left = {isAlertWebhook ? MAX_ALERTS + maxBytes : maxBytes};
         request.handler(part -> {
             left[0] -= part.length();
             if (left[0] < 0) {
@@ -71,13 +73,13 @@ public final class RequestBody {
         if (keeps) {
             request.endHandler(end -> body.whole.tryComplete(body.kept));
         }
-        if (isOfAlerts) {
+        if (isAlertWebhook) {
             request.response().endHandler(answered -> body.drop()).closeHandler(gone -> body.drop());
         }
         return body;
     }
 
-    private static boolean mayFollow(HttpServerRequest request) {
+    private static boolean mayHaveBody(HttpServerRequest request) {
         return request.version() == HttpVersion.HTTP_2
                 || request.headers().contains(HttpHeaders.CONTENT_LENGTH)
                 || request.headers().contains(HttpHeaders.TRANSFER_ENCODING);
@@ -89,8 +91,8 @@ public final class RequestBody {
         }
         int length = kept.length() + part.length();
         int more = Math.max(0, length - MAX_KEPT) - taken;
-        if (length > mostKept) {
-            refuse(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "the body is longer than " + mostKept + " bytes");
+        if (length > maxKeptBytes) {
+            refuse(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, "the body is longer than " + maxKeptBytes + " bytes");
         } else if (more > 0 && !large.tryTake(more)) {
             refuse(HttpResponseStatus.SERVICE_UNAVAILABLE, "too many large messages at once: send it again later");
         } else {
@@ -104,7 +106,7 @@ public final class RequestBody {
         drop();
     }
 
-    /** Nobody needs it any more, nor what still comes. */
+    /** Releases the buffered body, and discards any chunks that still arrive. */
     private void drop() {
         isOver = true;
         kept = Buffer.buffer();
@@ -112,12 +114,17 @@ public final class RequestBody {
         taken = 0;
     }
 
-    /** All of it, of POST and DELETE; fails with {@link Rejected} where it is too large for a command. */
+    /**
+     * Returns the complete body of a POST or DELETE. The future fails with {@link Rejected} if the body is too large.
+     */
     public Future<Buffer> whole() {
         return this == NONE ? Future.succeededFuture(kept) : whole.future();
     }
 
-    /** Pages of other sites can make a browser send forms and plain text here, but nothing that says to be JSON. */
+    /**
+     * Rejects a content type other than JSON. A page of another site can make a browser post forms and plain text, but
+     * not {@code application/json}.
+     */
     public static void demandJson(HttpServerRequest request) throws Rejected {
         String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
         if (type != null
@@ -130,9 +137,9 @@ public final class RequestBody {
     }
 
     /**
-     * The JSON object that a body is. It can take some twenty times as much memory as the body.
+     * Parses a body as a JSON object. The result can use about twenty times as much memory as the body.
      *
-     * @throws Rejected if it is none
+     * @throws Rejected if the body is not a JSON object
      */
     public static Fields object(byte[] body) throws Rejected {
         try {

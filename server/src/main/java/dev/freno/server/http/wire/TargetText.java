@@ -6,22 +6,22 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the raw request target: path parameters and query parameters, percent-decoded after splitting. The target's
- * characters above 127 are the bytes that the client sent.
+ * Extracts path and query parameters from a raw request target, and percent-decodes them after splitting. Each
+ * character of the target stands for one byte that the client sent.
  */
 public final class TargetText {
-    /** The longest name of an app or a store, in characters. */
+    /** The maximum length of the name of an app or a store, in characters. */
     public static final int MAX_NAME_LENGTH = 128;
 
-    /** The same for {@code HOST:PORT@STORE}: what the tables of a MySQL backend hold. */
+    /** The maximum length of {@code HOST:PORT@STORE}, which is what the tables of a MySQL backend can hold. */
     public static final int MAX_HOST_LENGTH = 260;
 
-    /** The target of OPTIONS for the server itself. */
+    /** The target of an OPTIONS request about the server as a whole. */
     public static final String WHOLE_SERVER = "*";
 
     private TargetText() {}
 
-    /** The path and query of a target that may be in absolute form, as clients of a proxy send it. */
+    /** Returns the path and query of a target, removing the scheme and host that clients of a proxy send. */
     public static String originForm(String target) {
         int authority = target.startsWith("/") ? -1 : target.indexOf("://");
         if (authority < 0) {
@@ -31,32 +31,32 @@ public final class TargetText {
         return path < 0 ? WHOLE_SERVER : target.substring(path);
     }
 
-    /** Where the path ends: at the query, or at the end. */
+    /** Returns the index at which the path ends: that of the {@code ?}, or the length of the target. */
     public static int pathEnd(String target) {
         int query = target.indexOf('?');
         return query < 0 ? target.length() : query;
     }
 
     /**
-     * One path parameter.
+     * Decodes the path parameter between two indexes of the target.
      *
-     * @throws Rejected not found where it holds a slash or is a dot segment; bad input where an escape is broken, it is
-     *     not text, or it is too long
+     * @throws Rejected with 404 if the parameter contains a slash or is a dot segment; with 400 if it has a broken
+     *     escape, is not printable text, or is too long
      */
     public static String parameter(String target, int from, int to) throws Rejected {
         return parameter(target, from, to, MAX_NAME_LENGTH);
     }
 
-    /** The same with another limit for its characters. */
+    /** Decodes a path parameter that may have up to {@code limit} characters. */
     public static String parameter(String target, int from, int to, int limit) throws Rejected {
         String name = decode(target.substring(from, to), false);
         if (name.indexOf('/') >= 0 || name.equals(".") || name.equals("..")) {
             throw Rejected.notFound();
         }
-        return bounded(name, limit);
+        return requireMaxLength(name, limit);
     }
 
-    private static String bounded(String name, int limit) throws Rejected {
+    private static String requireMaxLength(String name, int limit) throws Rejected {
         if (name.length() > limit && name.codePointCount(0, name.length()) > limit) {
             throw Rejected.badInput(Rejected.quoted(name) + " is too long: names have up to " + limit + " characters");
         }
@@ -64,16 +64,16 @@ public final class TargetText {
     }
 
     /**
-     * A query parameter; of a repeated one the first counts. Null where it is absent.
+     * Returns the first value of a query parameter, or null if the parameter is absent.
      *
-     * @throws Rejected bad input where its value holds a broken escape, is not text, or is too long
+     * @throws Rejected with 400 if the value has a broken escape, is not printable text, or is too long
      */
     public static @Nullable String query(String target, int pathEnd, String name) throws Rejected {
         String value = queryText(target, pathEnd, name);
-        return value == null ? null : bounded(value, MAX_NAME_LENGTH);
+        return value == null ? null : requireMaxLength(value, MAX_NAME_LENGTH);
     }
 
-    /** The same of any length. */
+    /** Returns the first value of a query parameter without limiting its length, or null if the parameter is absent. */
     public static @Nullable String queryText(String target, int pathEnd, String name) throws Rejected {
         String query = pathEnd < target.length() ? target.substring(pathEnd + 1) : "";
         for (String parameter : query.split("&", -1)) {
@@ -119,7 +119,7 @@ public final class TargetText {
                 return text;
             }
         } catch (CharacterCodingException e) {
-            // Answered below: both are bytes that make no name.
+            // Invalid UTF-8 is rejected below, like control characters.
         }
         throw Rejected.badInput(Rejected.quoted(raw) + " is not printable UTF-8 text");
     }

@@ -3,23 +3,25 @@ package dev.freno.server.http.wire;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bodies that wait for clients to read them, on all connections together. A report can have megabytes, so that a few
- * dozen clients that ask for one and do not read it would take all the memory. Small ones have room of their own: by HTTP/2 a
- * connection can ask for a hundred of them, too. Thread-safe.
+ * A memory budget for the response bodies that clients have not read yet, over all connections. A report can have
+ * megabytes, so a few dozen clients that do not read could exhaust the heap. Small bodies have a separate budget,
+ * because one HTTP/2 connection can request a hundred of them. Thread-safe.
  */
 public final class UnsentBytes {
-    /** The most bytes of large bodies that wait at a time, and the same of small ones. */
+    /** The size of each of the two budgets, for large and for small bodies, in bytes. */
     static final long MAX = 32L << 20;
 
-    /** Up to this a body is small. */
+    /** The largest response body that is charged to the budget for small bodies, in bytes. */
     static final int SMALL = 64 << 10;
 
     private final AtomicLong large = new AtomicLong();
     private final AtomicLong small = new AtomicLong();
 
-    /** Takes room for a body; false where there is none. What was taken is to be given back once. */
+    /**
+     * Reserves memory for a body, or returns false if the budget is exhausted. Give each reservation back exactly once.
+     */
     public boolean tryTake(int size) {
-        AtomicLong waiting = ofThisSize(size);
+        AtomicLong waiting = counterFor(size);
         long after = waiting.addAndGet(size);
         if (after > MAX && after > size) {
             waiting.addAndGet(-size);
@@ -29,10 +31,10 @@ public final class UnsentBytes {
     }
 
     public void giveBack(int size) {
-        ofThisSize(size).addAndGet(-size);
+        counterFor(size).addAndGet(-size);
     }
 
-    private AtomicLong ofThisSize(int size) {
+    private AtomicLong counterFor(int size) {
         return size > SMALL ? large : small;
     }
 

@@ -1,5 +1,10 @@
 /**
- * What every answer needs: the connections of an event loop, names and numbers in a request, answers and their JSON. Knows no route.
+ * Helpers for all HTTP handlers, independent of any route: connection limits, parsing of parameters and bodies, and
+ * responses.
+ *
+ * <p>For example, {@code TargetText} extracts {@code 0.5} from {@code /throttle-app/archive/ratio/0.5}, and
+ * {@code Parameters} converts it to a ratio. For the value {@code 2} it throws {@code Rejected}, whose {@code Answer}
+ * has status 400.
  */
 @NullMarked
 package dev.freno.server.http.wire;

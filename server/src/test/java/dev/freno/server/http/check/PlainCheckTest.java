@@ -56,9 +56,9 @@ class PlainCheckTest {
     void begins_withTheSameBytes_only() {
         PlainCheck plain = plain(CHECK);
 
-        assertThat(plain.begins(bytes(CHECK + CHECK), 2 * CHECK.length())).isTrue();
-        assertThat(plain.begins(bytes(CHECK), CHECK.length() - 1)).isFalse();
-        assertThat(plain.begins(bytes(CHECK.replace("app", "apq")), CHECK.length()))
+        assertThat(plain.isPrefixOf(bytes(CHECK + CHECK), 2 * CHECK.length())).isTrue();
+        assertThat(plain.isPrefixOf(bytes(CHECK), CHECK.length() - 1)).isFalse();
+        assertThat(plain.isPrefixOf(bytes(CHECK.replace("app", "apq")), CHECK.length()))
                 .isFalse();
     }
 

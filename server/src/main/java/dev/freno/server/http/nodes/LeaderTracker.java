@@ -12,33 +12,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the requests that a node passes on have in common: which other node leads, whether that one answers, and whether this node goes on to
- * ask it. Thread-safe. One for each node.
+ * Tracks which other node is the leader and whether that leader responds, for all requests that this node forwards.
+ * Thread-safe. There is one instance for each node.
  */
-final class LeaderContact {
+final class LeaderTracker {
     /**
-     * For how long after a leader was there, or this node began, requests wait for the next one. After that they are refused at once,
-     * until one is there. A failure of a leader counts for as long.
+     * How long requests wait for a new leader after the last leader was seen, or after this node started. Later
+     * requests are refused at once until there is a leader. A leader's failure is remembered for the same time.
      */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderContact.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderTracker.class);
 
     private final Group group;
     private final @Nullable InstanceKey ownHttp;
     private final Moments moments;
     private final Outage outage = new Outage();
 
-    /** The only request that may try a leader which failed. */
-    private final AtomicReference<@Nullable Passing> trial = new AtomicReference<>();
+    /** The single request that is currently allowed to retry a failed leader. */
+    private final AtomicReference<@Nullable ForwardingTask> trial = new AtomicReference<>();
 
     private volatile @Nullable Failure failure;
     private volatile long answeredNanos;
-    private volatile long fineNanos;
+    private volatile long leaderSeenNanos;
     private volatile boolean isEnding;
     private volatile boolean isClosed;
 
-    /** Another node that leads. */
+    /** The id and HTTP address of another node that is the leader. */
     record Leader(String id, InstanceKey http) {
         @Override
         public String toString() {
@@ -48,12 +48,12 @@ final class LeaderContact {
 
     private record Failure(Leader leader, String why, long atNanos) {}
 
-    LeaderContact(Group group, @Nullable InstanceKey ownHttp, Moments moments) {
+    LeaderTracker(Group group, @Nullable InstanceKey ownHttp, Moments moments) {
         this.group = group;
         this.ownHttp = ownHttp;
         this.moments = moments;
-        this.fineNanos = nowNanos();
-        this.answeredNanos = fineNanos;
+        this.leaderSeenNanos = nowNanos();
+        this.answeredNanos = leaderSeenNanos;
     }
 
     long nowNanos() {
@@ -64,28 +64,34 @@ final class LeaderContact {
         return group.isLeading();
     }
 
-    /** The other node that leads, null where none is known. */
-    @Nullable Leader find() {
+    /** Returns the current leader, or null if there is none or this node is the leader. */
+    @Nullable Leader findLeader() {
         GroupStatus status = group.status();
         String id = status.leader();
         InstanceKey http = status.leaderHttp();
-        // A node that has just ceased to lead may still be named: it must not ask itself.
+        // The status may still name this node just after it lost leadership, and it must not forward to itself.
         Leader leader = id == null || http == null || id.equals(status.serviceId()) || http.equals(ownHttp)
                 ? null
                 : new Leader(id, http);
         if (leadsHere() || (leader != null && !isFailing(leader))) {
-            fineNanos = nowNanos();
+            leaderSeenNanos = nowNanos();
         }
         return leader;
     }
 
-    /** Whether a leader was there a short time ago, so that the next one, or its answer, is worth waiting for. */
-    boolean isRecent() {
-        return nowNanos() - fineNanos < PATIENCE.toNanos();
+    /**
+     * Returns whether there was a working leader recently, so that requests should wait for a leader instead of
+     * failing.
+     */
+    boolean hadLeaderRecently() {
+        return nowNanos() - leaderSeenNanos < PATIENCE.toNanos();
     }
 
-    /** Whether this request may ask that node: one at a time tries a leader that failed, and the others wait for what comes of it. */
-    boolean mayAsk(Leader leader, Passing request) {
+    /**
+     * Returns whether this request may be sent to the leader. Only one request at a time retries a leader that has
+     * failed, and the other requests wait for the outcome.
+     */
+    boolean maySendTo(Leader leader, ForwardingTask request) {
         return !isFailing(leader) || trial.compareAndSet(null, request);
     }
 
@@ -94,36 +100,38 @@ final class LeaderContact {
         return last != null && last.leader().equals(leader) && nowNanos() - last.atNanos() < PATIENCE.toNanos();
     }
 
-    /** It is known what came of the request, if it was one that tried. */
-    void hasTried(Passing request) {
+    /** Lets another request retry the failed leader, if this request was the one that was retrying. */
+    void releaseTrial(ForwardingTask request) {
         trial.compareAndSet(request, null);
     }
 
-    void works(Leader leader) {
+    void recordSuccess(Leader leader) {
         answeredNanos = nowNanos();
-        fineNanos = answeredNanos;
+        leaderSeenNanos = answeredNanos;
         failure = null;
         if (outage.ends()) {
             LOG.info("passing requests to the leader {} again", leader);
         }
     }
 
-    /** An answer that came since the attempt began counts for more than its failure. */
-    void fails(Leader leader, long begunNanos, String why) {
+    /** Records a failed attempt to reach the leader, unless the leader has answered another request since it began. */
+    void recordFailure(Leader leader, long begunNanos, String why) {
         if (answeredNanos <= begunNanos) {
             failure = new Failure(leader, why, nowNanos());
         }
     }
 
-    /** That node says so itself. */
-    void leadsNoMore(Leader leader) {
+    /** Records that a node has reported that it is no longer the leader. */
+    void recordLostLeadership(Leader leader) {
         failure = new Failure(leader, "it says that it does not lead", nowNanos());
     }
 
-    /** A client was told that no leader could be asked: the log says why, once for each that fails. */
-    void wasMissed() {
+    /**
+     * Logs why the leader cannot be reached, once per outage. Called when a client has been refused for that reason.
+     */
+    void logForwardingFailure() {
         Failure last = failure;
-        if (!isClosed && last != null && last.leader().equals(find()) && outage.begins(last.leader())) {
+        if (!isClosed && last != null && last.leader().equals(findLeader()) && outage.begins(last.leader())) {
             LOG.warn(
                     "cannot pass requests to the leader {}: {}. Until that works, checks here are answered NO_LEADER"
                             + " and commands 503",
@@ -132,7 +140,7 @@ final class LeaderContact {
         }
     }
 
-    /** This node stops: clients that wait get the verdict of now. */
+    /** Begins the shutdown, in which waiting clients get the current verdict instead of waiting further. */
     void endWaits() {
         isEnding = true;
     }
@@ -141,7 +149,7 @@ final class LeaderContact {
         return isEnding;
     }
 
-    /** Nobody is asked any more. */
+    /** Stops all forwarding to the leader. */
     void close() {
         isClosed = true;
     }

@@ -20,37 +20,37 @@ import io.vertx.core.internal.http.HttpServerRequestInternal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who sends a request, and what they may not do, before anything is done for it; and publishes the events of logins and
- * commands that are refused. Confined to a loop.
+ * Authenticates and authorizes the sender of a request before the request is handled, and publishes events for refused
+ * logins and commands. Confined to one event loop.
  */
-final class Callers {
-    /** How much is told of what a client has sent. */
+final class RequestAuthenticator {
+    /** The maximum number of characters of client-supplied text that an event quotes. */
     private static final int MAX_TEXT = 500;
 
     private final AccessControl access;
     private final NodeProtocol nodes;
     private final Events events;
 
-    Callers(AccessControl access, NodeProtocol nodes, Events events) {
+    RequestAuthenticator(AccessControl access, NodeProtocol nodes, Events events) {
         this.access = access;
         this.nodes = nodes;
         this.events = events;
     }
 
     /**
-     * Who sends a request; completes on its event loop, as a rule at once. What is open to all takes no look at logins.
+     * Authenticates the sender of a request. The future completes on the request's event loop, usually at once.
      *
-     * @param needed what the request takes
-     * @return fails with {@link Rejected} where their login is wrong
+     * @param needed the access level that the request requires
+     * @return fails with {@link Rejected} if the credentials are wrong
      */
-    Future<Caller> find(RequestContext context, AccessLevel needed) {
+    Future<Caller> authenticate(RequestContext context, AccessLevel needed) {
         HttpServerRequest request = context.request();
-        Identities now = access.identities();
+        Identities identities = access.identities();
         Caller proven;
         try {
-            proven = needed == AccessLevel.OPEN ? now.anonymous() : nodes.caller(request, needed);
+            proven = needed == AccessLevel.OPEN ? identities.anonymous() : nodes.caller(request, needed);
         } catch (Rejected clocksDiffer) {
-            if (!now.anonymous().may(needed)) {
+            if (!identities.anonymous().may(needed)) {
                 return Future.failedFuture(clocksDiffer);
             }
             proven = null;
@@ -60,7 +60,7 @@ final class Callers {
         }
         String login = access.relevant(request.getHeader(HttpHeaders.AUTHORIZATION));
         if (login == null) {
-            return Future.succeededFuture(now.certified(context.client()::certificateName));
+            return Future.succeededFuture(identities.certified(context.client()::certificateName));
         }
         String address = context.sender().client();
         return Future.fromCompletionStage(access.judge(login, address), ((HttpServerRequestInternal) request).context())
@@ -81,8 +81,8 @@ final class Callers {
         return Future.failedFuture(Rejected.general(status, why));
     }
 
-    /** Refuses what somebody may not do. */
-    static void admit(Caller caller, AccessLevel needed) throws Rejected {
+    /** Rejects the request unless the caller has the required access level: 401 if anonymous, and 403 otherwise. */
+    static void authorize(Caller caller, AccessLevel needed) throws Rejected {
         String name = caller.name();
         if (!caller.may(needed)) {
             throw name == null
@@ -92,7 +92,7 @@ final class Callers {
         }
     }
 
-    /** Publishes that a login was refused. */
+    /** Publishes an event for a refused login. */
     void loginRefused(RequestContext context, Throwable failure) {
         if (failure instanceof Rejected rejected) {
             String name = nameIn(context.request().getHeader(HttpHeaders.AUTHORIZATION));
@@ -101,27 +101,27 @@ final class Callers {
         }
     }
 
-    /** Publishes that a command makes no sense, or that its sender may not give it. */
+    /** Publishes an event for a command that was invalid, or that its sender was not authorized to send. */
     void requestRefused(RequestContext context, AccessLevel needed, Throwable failure) {
         if (failure instanceof Rejected rejected && needed.compareTo(AccessLevel.OPERATE) >= 0) {
             HttpServerRequest request = context.request();
             events.publish(new Event.RequestRefused(
-                    context.sender(), cut(request.method() + " " + request.uri()), rejected.why()));
+                    context.sender(), abbreviate(request.method() + " " + request.uri()), rejected.why()));
         }
     }
 
-    /** The name in a login; a token alone has none. */
+    /** Returns the user name in an {@code Authorization} header, or null if the header has only a token. */
     private static @Nullable String nameIn(@Nullable String login) {
         String name = login == null ? null : AccessControl.nameIn(login);
         if (name == null) {
             return null;
         }
-        // A token that somebody took for a name must not be in the log.
-        return name.startsWith(Credentials.TOKEN_PREFIX) ? Credentials.TOKEN_PREFIX + "…" : cut(name);
+        // A token that was sent as the user name by mistake must not end up in the log.
+        return name.startsWith(Credentials.TOKEN_PREFIX) ? Credentials.TOKEN_PREFIX + "…" : abbreviate(name);
     }
 
-    /** Short, and on one line. */
-    private static String cut(String text) {
+    /** Shortens client-supplied text to one line of at most {@link #MAX_TEXT} characters. */
+    private static String abbreviate(String text) {
         String line = PlainText.line(text);
         return line.length() <= MAX_TEXT ? line : line.substring(0, MAX_TEXT) + "…";
     }

@@ -29,16 +29,19 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one event loop, from being accepted on. Those that owe a request for too long are cut, and some are when there are
- * too many. Confined to that loop.
+ * Tracks the client connections of one event loop. It closes connections that are idle for too long, and makes room if
+ * there are too many. Confined to that event loop.
  *
- * <p>A sweep over all connections counts from request to request, however many bytes come in between: a request costs one counter
- * reset, and no timer.
+ * <p>Idle time is counted in periodic sweeps since the last complete request head, so trickling bytes does not keep a
+ * connection open. A request only resets a counter, and needs no timer.
  */
-public final class Clients {
-    /** When there are too many connections, this part of them goes at once, so that it is not looked for with each new one. */
+public final class ClientConnections {
+    /** At the connection limit, one in this many connections is closed at once, to avoid a search for each new one. */
     private static final int PART_TO_CUT = 64;
-    /** Whatever has been read is worked through, even if its first bytes end the connection, so it must not be much. */
+    /**
+     * Keeps socket reads small, because everything that was read is processed even if its first bytes close the
+     * connection.
+     */
     private static final RecvByteBufAllocator READ_AT_ONCE = new AdaptiveRecvByteBufAllocator(64, 2048, 8192);
 
     private final Map<Channel, Client> clients = new LinkedHashMap<>();
@@ -49,24 +52,24 @@ public final class Clients {
     private long held;
 
     /**
-     * What the clients of one loop may take.
+     * The connection limits of one event loop.
      *
-     * @param sweepsForFirst after how many sweeps without a first request a connection is cut
-     * @param sweepsForNext after how many sweeps without a further one
-     * @param connections how many there may be; beyond that, those that are silent for longest make room for new ones
-     * @param bytes how many all requests together may have that are not complete yet; beyond that, the largest are cut
-     * @param streams how many requests may be open by HTTP/2; beyond that, the connection that has most of them is cut
+     * @param sweepsForFirst the number of sweeps without a first request after which a connection is closed
+     * @param sweepsForNext the number of sweeps without a further request after which a connection is closed
+     * @param connections the maximum number of connections; beyond it, the idlest are closed
+     * @param bytes the total size of incomplete requests; beyond it, the connections with the largest are closed
+     * @param streams the maximum number of open HTTP/2 requests; beyond it, the connection with the most is closed
      */
     public record Limits(int sweepsForFirst, int sweepsForNext, int connections, int bytes, int streams) {}
 
-    /** One connection. */
+    /** The state of one client connection. */
     public final class Client {
         private final Channel channel;
         private int sweepsUntilCut = limits.sweepsForFirst();
         private int sweeps;
         private int waits;
         private int streams;
-        /** The bytes of a request that is not complete yet, as far as they are known. */
+        /** An estimate of the bytes that are buffered for this connection's incomplete request. */
         private int held;
 
         private boolean hasAsked;
@@ -77,39 +80,41 @@ public final class Clients {
             this.channel = channel;
         }
 
-        /** A complete request head has come. */
+        /** Resets the idle timeout, because the headers of a request have arrived completely. */
         public void asked() {
             sweeps = 0;
             sweepsUntilCut = limits.sweepsForNext();
             hasAsked = true;
         }
 
-        /** It has taken something of an answer that goes on: it owes no request while it does. */
+        /** Resets the idle timeout, because the client has read part of a streaming response. */
         public void reads() {
             sweeps = 0;
         }
 
-        /** One of its requests is answered only when something happens: until {@link #goesOn} it owes nothing. */
-        public void waits() {
+        /** Suspends the idle timeout while a request waits for its response, until {@link #endWait} is called. */
+        public void beginWait() {
             waits++;
         }
 
-        public void goesOn() {
+        public void endWait() {
             waits--;
             sweeps = 0;
         }
 
-        /** How long it has been silent, as a part of what it may. */
-        private double silence() {
+        /** Returns the connection's idle time as a fraction of its idle timeout. */
+        private double idleFraction() {
             return (double) sweeps / sweepsUntilCut;
         }
 
-        /** Closes the socket, whatever is still to be written: a client that does not read must not hold it open. */
+        /** Closes the socket without flushing, so that a client that does not read cannot keep it open. */
         public void cut() {
             ChannelFuture _ = channel.pipeline().firstContext().close();
         }
 
-        /** The common name in the certificate that the client has shown, which was verified by then; empty where it has shown none. */
+        /**
+         * Returns the common name in the client's verified TLS certificate, or an empty string if it presented none.
+         */
         public String certificateName() {
             if (certificate == null) {
                 SslHandler tls = channel.pipeline().get(SslHandler.class);
@@ -131,7 +136,9 @@ public final class Clients {
             }
         }
 
-        /** The peer's address, IPv6 in its short form; {@code unknown} where the connection has none. */
+        /**
+         * Returns the remote IP address, with IPv6 in its short form, or {@code unknown} if the connection has none.
+         */
         public String address() {
             if (address == null) {
                 address = channel.remoteAddress() instanceof InetSocketAddress peer && !peer.isUnresolved()
@@ -141,29 +148,29 @@ public final class Clients {
             return address;
         }
 
-        /** Where a request of it comes from: what a proxy says in {@code X-Forwarded-For}, or else the peer. */
+        /** Returns the given {@code X-Forwarded-For} value, or the remote address if that value is missing. */
         public String origin(@Nullable String forwardedFor) {
             return forwardedFor == null || forwardedFor.isEmpty() ? address() : forwardedFor;
         }
     }
 
-    /** {@code broken} is told of connections that end in disorder. */
-    public Clients(Limits limits, HttpMeters meters, Consumer<Throwable> broken) {
+    /** Creates the tracker. {@code broken} is called for each connection that ends with an error. */
+    public ClientConnections(Limits limits, HttpMeters meters, Consumer<Throwable> broken) {
         this.limits = limits;
         this.meters = meters;
         this.broken = broken;
     }
 
-    /** The client at the other end of a connection, which may be new. */
+    /** Returns the client of a connection, and starts tracking the connection if it is new. */
     public Client accepted(Channel channel) {
-        Client known = clients.get(channel);
-        if (known != null) {
-            return known;
+        Client existing = clients.get(channel);
+        if (existing != null) {
+            return existing;
         }
         Client client = new Client(channel);
         clients.put(channel, client);
         channel.config().setRecvByteBufAllocator(READ_AT_ONCE);
-        channel.pipeline().addFirst(new Watch(client));
+        channel.pipeline().addFirst(new ConnectionMonitor(client));
         meters.opened();
         ChannelFuture _ = channel.closeFuture().addListener(closed -> {
             clients.remove(channel);
@@ -171,20 +178,20 @@ public final class Clients {
             meters.closed();
         });
         if (clients.size() > limits.connections()) {
-            // Of those that are equally silent, the oldest go first, so that a new one always has its chance.
-            cutMost(Client::silence);
+            // Among equally idle connections the oldest are closed first, so that a new one can send its request.
+            closeHighest(Client::idleFraction);
         }
         return client;
     }
 
-    /** A connection whose protocol is known, because it has sent something. */
+    /** Starts tracking errors and HTTP/2 streams, once the protocol of a connection is known. */
     public void opened(HttpConnection connection) {
         Channel channel = channelOf(connection);
         Client client = accepted(channel);
-        connection.exceptionHandler(failure -> broke(client, failure));
+        connection.exceptionHandler(failure -> closeAfterError(client, failure));
         Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
         if (http2 != null) {
-            // A connection that was upgraded has its first stream already.
+            // A connection that was upgraded to HTTP/2 already has its first stream.
             client.streams = http2.connection().numActiveStreams();
             streams += client.streams;
             http2.connection().addListener(new Http2ConnectionAdapter() {
@@ -192,7 +199,7 @@ public final class Clients {
                 public void onStreamActive(Http2Stream stream) {
                     client.streams++;
                     if (++streams > limits.streams()) {
-                        channel.eventLoop().execute(Clients.this::cutBusiest);
+                        channel.eventLoop().execute(ClientConnections.this::closeConnectionWithMostStreams);
                     }
                 }
 
@@ -209,22 +216,22 @@ public final class Clients {
         return ((ConnectionBase) connection).channel();
     }
 
-    /** A connection ended in disorder, or its client breaks the rules of HTTP/2: nothing more of it is read. */
-    private void broke(Client client, Throwable failure) {
+    /** Reports and closes a connection that had an I/O error or violated the HTTP/2 protocol. */
+    private void closeAfterError(Client client, Throwable failure) {
         if (client.channel.isOpen()) {
             broken.accept(failure);
             client.cut();
         }
     }
 
-    /** Who sends the request at hand. */
+    /** Records that a request has arrived on a connection, and returns the connection's client. */
     public Client asked(HttpConnection connection) {
         Client client = accepted(channelOf(connection));
         client.asked();
         return client;
     }
 
-    /** Cuts those that have owed a request for too long. */
+    /** Closes the connections that have exceeded their idle timeout. */
     public void sweep() {
         for (Client client : new ArrayList<>(clients.values())) {
             client.sweeps = client.waits > 0 ? 0 : client.sweeps + 1;
@@ -239,7 +246,7 @@ public final class Clients {
         client.cut();
     }
 
-    private void cutMost(ToDoubleFunction<Client> taken) {
+    private void closeHighest(ToDoubleFunction<Client> taken) {
         List<Client> most = clients.values().stream()
                 .sorted(Comparator.comparingDouble(taken).reversed())
                 .limit(1 + clients.size() / PART_TO_CUT)
@@ -247,7 +254,7 @@ public final class Clients {
         most.forEach(this::cut);
     }
 
-    private void cutBusiest() {
+    private void closeConnectionWithMostStreams() {
         if (streams > limits.streams()) {
             clients.values().stream()
                     .max(Comparator.comparingInt((Client client) -> client.streams))
@@ -255,11 +262,11 @@ public final class Clients {
         }
     }
 
-    /** Sees what comes, but for checks that were answered ahead of it, and how the connection breaks. */
-    private final class Watch extends ChannelInboundHandlerAdapter {
+    /** Counts the bytes of a connection's incomplete request and handles its errors. Fast-path checks bypass it. */
+    private final class ConnectionMonitor extends ChannelInboundHandlerAdapter {
         private final Client client;
 
-        Watch(Client client) {
+        ConnectionMonitor(Client client) {
             this.client = client;
         }
 
@@ -273,15 +280,15 @@ public final class Clients {
                 client.hasAsked = false;
                 held += client.held - before;
                 if (held > limits.bytes()) {
-                    cutMost(other -> other.held);
+                    closeHighest(other -> other.held);
                 }
             }
         }
 
-        /** Vert.x would write a line for each. */
+        /** Handles the error here, because Vert.x would log a line for each broken connection. */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
-            broke(client, failure);
+            closeAfterError(client, failure);
         }
     }
 }

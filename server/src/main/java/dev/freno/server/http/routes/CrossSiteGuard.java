@@ -16,39 +16,41 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses what a browser sends because a page of another web site made it do so. Programs are not concerned: they send none of
- * these headers. Checks are not looked at: they change nothing, and tell a page nothing that is worth a thing.
+ * Protects against cross-site request forgery and DNS rebinding, in which a page of another site makes a browser send
+ * requests to freno. Checks are not inspected, because they change nothing and reveal little.
  */
-final class OtherSites {
+final class CrossSiteGuard {
     private static final CharSequence FETCH_SITE = HttpHeaders.createOptimized("sec-fetch-site");
     private static final Set<String> OWN_OR_TYPED = Set.of("same-origin", "none");
     private static final int HTTP = 80;
     private static final int HTTPS = 443;
 
-    private OtherSites() {}
+    private CrossSiteGuard() {}
 
-    /** Refuses a request to a route of this level if another site is behind it. */
-    static void refuse(NodeParts node, HttpServerRequest request, AccessLevel access) throws Rejected {
+    /** Rejects a request that originates from another web site, with the tests that suit the route's access level. */
+    static void rejectCrossSite(NodeParts node, HttpServerRequest request, AccessLevel access) throws Rejected {
         if (access.compareTo(AccessLevel.OBSERVE) >= 0) {
-            refuseOtherName(node, request);
+            rejectUnknownHost(node, request);
         }
         if (access.compareTo(AccessLevel.OPERATE) >= 0) {
-            refuseOtherOrigin(request);
+            rejectForeignOrigin(request);
         }
     }
 
     /**
-     * A page can let its own name point to this node (DNS rebinding); to the browser both are then one site. That takes a name:
-     * addresses and {@code localhost} are always fine. Names that cannot be read are not: some browsers take more than RFC 3986 has.
+     * Rejects a request whose {@code Host} header is not an allowed name, if {@code Hosts} is configured. This stops
+     * DNS rebinding, in which an attacker's domain resolves to this node. IP addresses and {@code localhost} are always
+     * allowed. Names that cannot be parsed are rejected, because some browsers accept more than RFC 3986 does.
      */
-    private static void refuseOtherName(NodeParts node, HttpServerRequest request) throws Rejected {
-        HostAndPort asked = request.authority();
+    private static void rejectUnknownHost(NodeParts node, HttpServerRequest request) throws Rejected {
+        HostAndPort authority = request.authority();
         String given = request.getHeader(HttpHeaders.HOST);
         Set<String> hosts = node.config().browsers().hosts();
-        if (hosts.isEmpty() || (asked == null && given == null)) {
+        if (hosts.isEmpty() || (authority == null && given == null)) {
             return;
         }
-        String name = asked == null ? String.valueOf(given) : asked.host().toLowerCase(Locale.ROOT);
+        String name =
+                authority == null ? String.valueOf(given) : authority.host().toLowerCase(Locale.ROOT);
         GroupStatus status = node.group().status();
         boolean isKnown = hosts.contains(name)
                 || name.equals("localhost")
@@ -59,7 +61,7 @@ final class OtherSites {
                 || isHostOf(status.leaderHttp(), name)
                 || status.serviceId().toLowerCase(Locale.ROOT).startsWith(name + ":");
         if (!isKnown) {
-            throw refused("Hosts in the configuration has no " + Rejected.quoted(name));
+            throw forbidden("Hosts in the configuration has no " + Rejected.quoted(name));
         }
     }
 
@@ -67,32 +69,35 @@ final class OtherSites {
         return address != null && name.equalsIgnoreCase(address.host());
     }
 
-    /** Browsers say whose page it is; older ones, and all without TLS, name the page. */
-    private static void refuseOtherOrigin(HttpServerRequest request) throws Rejected {
+    /**
+     * Rejects a command from a page of another site, according to {@code Sec-Fetch-Site}. Older browsers, and all
+     * browsers without TLS, send only {@code Origin} or {@code Referer}.
+     */
+    private static void rejectForeignOrigin(HttpServerRequest request) throws Rejected {
         String site = request.getHeader(FETCH_SITE);
         String origin = request.getHeader(HttpHeaders.ORIGIN);
         String page = origin == null ? request.getHeader(HttpHeaders.REFERER) : origin;
         boolean isOther =
                 site == null ? page != null && !isPageOf(page, request.authority()) : !OWN_OR_TYPED.contains(site);
         if (isOther) {
-            throw refused("a page of another web site sends this command"
+            throw forbidden("a page of another web site sends this command"
                     + (page == null ? "" : ": " + Rejected.quoted(page)));
         }
     }
 
-    private static boolean isPageOf(String page, @Nullable HostAndPort asked) {
+    private static boolean isPageOf(String page, @Nullable HostAndPort authority) {
         try {
             URI uri = URI.create(page);
             int usual = "https".equalsIgnoreCase(uri.getScheme()) ? HTTPS : HTTP;
-            return asked != null
-                    && asked.host().equalsIgnoreCase(uri.getHost())
-                    && (asked.port() < 0 ? usual : asked.port()) == (uri.getPort() < 0 ? usual : uri.getPort());
+            return authority != null
+                    && authority.host().equalsIgnoreCase(uri.getHost())
+                    && (authority.port() < 0 ? usual : authority.port()) == (uri.getPort() < 0 ? usual : uri.getPort());
         } catch (IllegalArgumentException none) {
             return false;
         }
     }
 
-    private static Rejected refused(String why) {
+    private static Rejected forbidden(String why) {
         return Rejected.general(HttpResponseStatus.FORBIDDEN, why + ": nothing has changed");
     }
 }

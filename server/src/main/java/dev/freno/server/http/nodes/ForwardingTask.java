@@ -1,0 +1,296 @@
+package dev.freno.server.http.nodes;
+
+import dev.freno.server.http.nodes.Forwarder.Result;
+import dev.freno.server.http.nodes.LeaderTracker.Leader;
+import dev.freno.server.http.wire.Answer;
+import dev.freno.server.net.ByteBudget;
+import dev.freno.server.net.HttpExchange;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards one request to the leader. {@link #poll} is called repeatedly to find the leader, send the request and watch
+ * the deadline, until a leader answers, this node becomes the leader, or the time runs out. Confined to the event loop
+ * that received the request.
+ */
+final class ForwardingTask {
+    /** How often a forwarded request checks its deadline and looks for a change of leader. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    /** The longer polling interval for checks whose clients wait, possibly for many seconds. */
+    private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(100);
+
+    /** How long to wait for the response to a command that was sent: slightly longer than the leader's own timeout. */
+    private static final Duration SENT_COMMAND_LIMIT = Duration.ofMillis(3250);
+
+    /** How long to keep waiting for a sent command after the leader has changed, as its response may be in transit. */
+    private static final Duration OLD_LEADER_GRACE = Duration.ofMillis(200);
+
+    /** The maximum size of a response body from the leader, in bytes. */
+    private static final int MAX_BODY = 64 << 10;
+
+    private final Shared shared;
+    private final LeaderTracker leaders;
+    private final ForwardRequest request;
+    private final HttpClient client;
+    private final Promise<Result> result = Promise.promise();
+    private final long pollTimer;
+
+    /** When the client stops waiting for its check to be allowed; for any other request, its time of arrival. */
+    private long waitsUntil;
+
+    private @Nullable Attempt attempt;
+    private boolean wasAsked;
+    private boolean hasLostConnection;
+
+    /**
+     * The objects that all forwarded requests of a node share.
+     *
+     * @param budget the memory budget for the leader's response bodies
+     */
+    record Shared(Vertx vertx, LeaderTracker leaders, NodeProtocol nodes, ByteBudget budget) {}
+
+    /** One attempt to send the request to a leader and receive the response. */
+    private final class Attempt implements HttpExchange.Listener {
+        final Leader leader;
+        final NodeProtocol.SignedRequest written;
+        final HttpExchange exchange = new HttpExchange(MAX_BODY, shared.budget(), this);
+        final long begunNanos = now();
+        volatile @Nullable Long sentNanos;
+
+        /** When this attempt first noticed that the leader had changed; {@link Long#MAX_VALUE} while it has not. */
+        long leaderChangedNanos = Long.MAX_VALUE;
+
+        /** Why this attempt was cancelled; null if it was not cancelled. */
+        @Nullable String cancelReason;
+
+        Attempt(Leader leader) {
+            long rest = Math.max(0, waitsUntil - now());
+            this.leader = leader;
+            this.written = shared.nodes()
+                    .buildRequest(
+                            request.waits() ? request.withRemainingWait(Duration.ofNanos(rest)) : request,
+                            leader.id(),
+                            leader.http());
+        }
+
+        @Override
+        public void sent() {
+            if (leaders.isClosed()) {
+                exchange.cancel("this node stops");
+            } else {
+                sentNanos = now();
+            }
+        }
+
+        /**
+         * Handles the leader's 103 response, which proves that it works, so other requests need not wait for this one.
+         */
+        @Override
+        public void promised() {
+            leaders.recordSuccess(leader);
+            leaders.releaseTrial(ForwardingTask.this);
+        }
+    }
+
+    /** Starts forwarding a request over the connections of the given client. */
+    ForwardingTask(Shared shared, ForwardRequest request, HttpClient client) {
+        this.shared = shared;
+        this.leaders = shared.leaders();
+        this.request = request;
+        this.client = client;
+        this.waitsUntil = now() + request.patience().toNanos();
+        this.pollTimer = shared.vertx()
+                .setPeriodic(
+                        (request.waits() ? SLOW_POLL_INTERVAL : POLL_INTERVAL).toMillis(), id -> runOrFail(this::poll));
+        if (Context.isOnEventLoopThread()) {
+            runOrFail(this::poll);
+        } else { // Commands arrive on a worker thread. Run on the event loop, or the timer could send the command
+                 // twice.
+            shared.vertx().runOnContext(first -> runOrFail(this::poll));
+        }
+    }
+
+    /** Runs a step, and fails the request if the step throws. Otherwise a bug could make it hang or be sent twice. */
+    private void runOrFail(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException bug) {
+            shared.vertx().cancelTimer(pollTimer);
+            leaders.releaseTrial(this);
+            result.tryFail(bug);
+        }
+    }
+
+    /**
+     * Sends the request to the current leader, or checks on the running attempt. Called repeatedly until there is a
+     * result.
+     */
+    private void poll() {
+        if (attempt != null) {
+            cancelIfHopeless(attempt);
+            return;
+        }
+
+        // Find the leader.
+        Leader leader = leaders.findLeader();
+        if (leaders.leadsHere()) {
+            complete(new Result.LeadsHere());
+            return;
+        }
+        waitsUntil = leaders.isEnding() ? Math.min(waitsUntil, now()) : waitsUntil;
+        boolean isPatient = now() < waitsUntil || leaders.hadLeaderRecently();
+        long endsAt = waitsUntil + request.leaderSearchTimeout().toNanos();
+        if (now() >= endsAt
+                || request.isAbandoned()
+                || leaders.isClosed()
+                || (!isPatient && (leader == null || wasAsked))) {
+            complete(new Result.NoLeader());
+            return;
+        }
+        if (leader == null || (isPatient && !leaders.maySendTo(leader, this))) {
+            return;
+        }
+
+        // Send the request to the leader.
+        Attempt next = new Attempt(leader);
+        attempt = next;
+        wasAsked = true;
+        next.written
+                .options()
+                .setConnectTimeout(Math.clamp((endsAt - now()) / 1_000_000, 1, Forwarder.LIMIT.toMillis()));
+        next.exchange.answer().onComplete(answer -> runOrFail(() -> onAttemptEnded(next, answer)));
+        next.exchange.start(client, next.written.options());
+    }
+
+    /**
+     * Cancels an attempt if it has timed out, the leader has changed, the client has left, or this node is stopping.
+     */
+    private void cancelIfHopeless(Attempt attempt) {
+        long now = now();
+        Leader leader = leaders.findLeader();
+        if (leaders.leadsHere() || (leader != null && !leader.equals(attempt.leader))) {
+            attempt.leaderChangedNanos = Math.min(attempt.leaderChangedNanos, now);
+        }
+        // A command that was sent may already be applied, with its response in transit, so it gets more time.
+        Long sentNanos = request.isCommand() ? attempt.sentNanos : null;
+        long graceNanos = sentNanos == null ? 0 : OLD_LEADER_GRACE.toNanos();
+        long deadline = sentNanos == null ? responseDeadline(attempt) : sentNanos + SENT_COMMAND_LIMIT.toNanos();
+        if (leaders.isClosed()) {
+            attempt.cancelReason = "this node stops";
+        } else if (attempt.leaderChangedNanos != Long.MAX_VALUE && now - attempt.leaderChangedNanos >= graceNanos) {
+            attempt.cancelReason = "the leader that it was sent to leads no more";
+        } else if (request.isAbandoned() || (leaders.isEnding() && now < waitsUntil)) {
+            attempt.cancelReason = "its client waits no more";
+        } else if (now >= deadline) {
+            attempt.cancelReason = "no answer in time";
+            leaders.recordFailure(attempt.leader, attempt.begunNanos, attempt.cancelReason);
+        }
+        if (attempt.cancelReason != null) {
+            attempt.exchange.cancel(attempt.cancelReason);
+        }
+    }
+
+    /** Returns the deadline for the leader's response to a check. */
+    private long responseDeadline(Attempt attempt) {
+        return Math.min(
+                Math.max(waitsUntil, attempt.begunNanos) + Forwarder.LIMIT.toNanos(),
+                waitsUntil + request.leaderSearchTimeout().toNanos());
+    }
+
+    /** Handles the end of an attempt: completes the request, or records the failure so that it can be retried. */
+    private void onAttemptEnded(Attempt ended, AsyncResult<HttpExchange.HttpResponse> answer) {
+        attempt = null;
+        leaders.releaseTrial(this);
+        ended.exchange.release();
+        if (answer.succeeded()) {
+            Result outcome = toResult(ended, answer.result());
+            if (outcome != null) {
+                complete(outcome);
+            }
+            return;
+        }
+        String cancelReason = ended.cancelReason;
+        boolean wasSent = ended.sentNanos != null;
+        // The leader may have just closed an idle connection, so retry a check once without marking it as failed.
+        boolean isNoFault = cancelReason == null && wasSent && !request.isCommand() && !hasLostConnection;
+        hasLostConnection |= isNoFault;
+        if (cancelReason == null && !isNoFault) {
+            leaders.recordFailure(
+                    ended.leader,
+                    ended.begunNanos,
+                    String.valueOf(answer.cause().getMessage()));
+        }
+        if (wasSent && request.isCommand()) {
+            complete(new Result.Unknown(cancelReason == null ? "the connection to the leader was lost" : cancelReason));
+        } else if (cancelReason != null || isNoFault) {
+            poll();
+        }
+    }
+
+    /** Converts a node's response into a result. Returns null if the node is no longer the leader and did nothing. */
+    private @Nullable Result toResult(Attempt attempt, HttpExchange.HttpResponse answer) {
+        Leader leader = attempt.leader;
+        HttpClientResponse head = answer.head();
+        String leading = head.getHeader(NodeProtocol.LEADING);
+        boolean isProven = shared.nodes().hasValidSignature(attempt.written, answer);
+        if (isProven && NodeProtocol.isLeading(leader.id(), head)) {
+            leaders.recordSuccess(leader);
+            if (!request.isCommand() && now() >= responseDeadline(attempt)) {
+                // After a pause of this node or of the network, the verdict is too old to be passed on.
+                return new Result.NoLeader();
+            }
+            Map<CharSequence, String> headers = new LinkedHashMap<>();
+            for (CharSequence name : List.of(HttpHeaderNames.RETRY_AFTER, NodeProtocol.LOAD)) {
+                String value = head.getHeader(name);
+                if (value != null) {
+                    headers.put(name, value);
+                }
+            }
+            headers.put(NodeProtocol.LEADER, NodeProtocol.text(leader.id()));
+            return new Result.Answered(new Answer(
+                    head.statusCode(),
+                    head.getHeader(HttpHeaders.CONTENT_TYPE),
+                    HttpMethod.HEAD.equals(request.method()) ? null : answer.body(),
+                    headers));
+        }
+        if (isProven && NodeProtocol.NO.equals(leading)) {
+            leaders.recordLostLeadership(leader);
+            return null;
+        }
+        String why = "what answered at " + leader.http()
+                + (leading == null
+                        ? " is not a node of this freno. If the original freno leads there, send commands to it"
+                        : (isProven ? " is not" : " does not prove by GroupSecret that it is") + " the leader "
+                                + leader.id());
+        leaders.recordFailure(leader, attempt.begunNanos, why);
+        return request.isCommand() ? new Result.Unknown(why) : new Result.NoLeader();
+    }
+
+    /** Returns the future that completes with the result of forwarding. */
+    Future<Result> result() {
+        return result.future();
+    }
+
+    private void complete(Result with) {
+        shared.vertx().cancelTimer(pollTimer);
+        result.tryComplete(with);
+    }
+
+    private long now() {
+        return leaders.nowNanos();
+    }
+}

@@ -31,7 +31,7 @@ class LimitsPageTest {
             | any other body, which is ignored | {http.HttpLimits#DEFAULT.maxBody} B | the connection is closed |
             | time until the first request is complete; until the next one | {http.HttpLimits#DEFAULT.firstRequest}; {http.HttpLimits#DEFAULT.nextRequest} | the connection is closed |
             | connections | about 38,000, or more [with more memory](performance.md) | those that have been idle longest are closed |
-            | waiting checks | {stores.WaitingChecks#MAX}, and {stores.WaitingChecks#MAX_OF_CLIENT} of one client | answered at once |
+            | waiting checks | {stores.check.WaitingChecks#MAX}, and {stores.check.WaitingChecks#MAX_OF_CLIENT} of one client | answered at once |
             | checks on their way to the leader | {http.nodes.Forwarder$Limits#DEFAULT.checks} | 404 `NO_LEADER` |
             | commands that are not answered yet | {http.routes.RouteTable#MAX_COMMANDS} | 503 |
             | waiting checks on their way to the leader | {http.nodes.Forwarder$Limits#DEFAULT.waits} | answered at once |

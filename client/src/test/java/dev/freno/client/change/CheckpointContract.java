@@ -216,4 +216,16 @@ abstract class CheckpointContract extends BusyDatabase {
         assertThat(finish(second).kept()).isEqualTo(200);
         assertThat(second.keptRowsStatement()).contains("101", "300");
     }
+
+    /** Only the key was compared, so a new load with the same keys went unnoticed. */
+    @Test
+    void resume_ofACopyAfterALoadWithOtherValues_isRefused() throws SQLException {
+        createCounters();
+        sql("CREATE TABLE copies (id INT, n INT)");
+        Task task = new Task.Statements("counters", List.of("INSERT INTO copies SELECT * FROM counters WHERE {chunk}"));
+        firstChunk(run(task));
+        sql("TRUNCATE counters", "INSERT INTO counters SELECT n, 7 FROM numbers");
+
+        assertThatIllegalStateException().isThrownBy(() -> finish(run(task))).withMessageContaining("loaded again");
+    }
 }

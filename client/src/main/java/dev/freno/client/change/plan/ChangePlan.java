@@ -299,6 +299,9 @@ public record ChangePlan(
 
     /** Those of the table's columns whose values show whether the job has handled a row. */
     public List<String> tellingColumns(List<String> columns) {
+        if (matching == null && statements.stream().anyMatch(ChangePlan::selectsAllColumns)) {
+            return columns;
+        }
         Set<String> names = matching == null
                 ? SqlWords.words(String.join(
                         " ", statements.stream().map(Template::toString).toList()))
@@ -306,6 +309,11 @@ public record ChangePlan(
         return columns.stream()
                 .filter(column -> names.contains(SqlWords.name(column)))
                 .toList();
+    }
+
+    private static boolean selectsAllColumns(Template statement) {
+        return IntStream.range(0, statement.tokens.size())
+                .anyMatch(i -> statement.is(i, "*") && (statement.is(i - 1, "SELECT") || statement.is(i - 1, ".")));
     }
 
     /** A query for the key of each row for which a condition is true. */

@@ -8,6 +8,9 @@ import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Key;
 import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.checkpoint.CheckpointStore;
+import dev.freno.client.change.checkpoint.KeyList;
+import dev.freno.client.change.chunk.KeyListChunker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -29,6 +32,7 @@ final class ResumeCheck {
             Dialect dialect,
             ChangePlan plan,
             @Nullable ReloadDetector detector,
+            CheckpointStore store,
             @Nullable Saved saved,
             @Nullable Long typedNanos)
             throws SQLException {
@@ -50,7 +54,7 @@ final class ResumeCheck {
                 return typedNanos != null && reportAge > System.nanoTime() - typedNanos ? null : checkpoint;
             }
             case EXPIRED -> problem = "its key list has been removed, because no run touched it for a week";
-            default -> problem = problem(connection, dialect, plan, detector, checkpoint);
+            default -> problem = problem(connection, dialect, plan, detector, store, checkpoint);
         }
         if (problem.isEmpty()) {
             // Release 1.1 went along the key even if the condition reads what the job changes.
@@ -75,6 +79,7 @@ final class ResumeCheck {
             Dialect dialect,
             ChangePlan plan,
             @Nullable ReloadDetector detector,
+            CheckpointStore store,
             Checkpoint checkpoint)
             throws SQLException {
         String table = plan.key().table().replace("`", "");
@@ -89,6 +94,12 @@ final class ResumeCheck {
         String now = dialect.identity(connection, plan.key().table());
         if (checkpoint.keyColumns().isEmpty() && !identity.isEmpty() && !now.isEmpty() && !identity.equals(now)) {
             return table + " was emptied or rewritten since then";
+        }
+        KeyList list = checkpoint.list();
+        if (list != null && plan.isDelete() && detector.hasLostListedRows(
+                connection, checkpoint.sample(), KeyListChunker.nextKeys(connection, store, list, checkpoint.position()))) {
+            return "most of the rows that it had listed are gone from " + table
+                    + ", which seems to have been emptied and loaded again";
         }
         return detector.isReloaded(connection, checkpoint.sample())
                 ? "its changes are no longer in " + table + ", which seems to have been emptied and loaded again"

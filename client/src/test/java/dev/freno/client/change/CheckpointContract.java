@@ -228,4 +228,15 @@ abstract class CheckpointContract extends BusyDatabase {
 
         assertThatIllegalStateException().isThrownBy(() -> finish(run(task))).withMessageContaining("loaded again");
     }
+
+    /** The deleted rows of the sample were still gone, so the old list was resumed, and found nothing. */
+    @Test
+    void resume_ofADeleteWithAKeyListAfterALoadWithOtherKeys_isRefused() throws SQLException {
+        createCounters();
+        Task task = new Task.Delete("counters", FIRST_300, null);
+        firstChunk(run(task));
+        sql("TRUNCATE counters", "INSERT INTO counters SELECT n + 1000, 0 FROM numbers");
+
+        assertThatIllegalStateException().isThrownBy(() -> finish(run(task))).withMessageContaining("loaded again");
+    }
 }

@@ -7,6 +7,7 @@ import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Key;
 import dev.freno.client.change.sql.Sessions.Purpose;
 import dev.freno.client.change.sql.Transactions;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,19 @@ public final class KeyListChunker implements Chunker {
         this.rowsLeft = rows;
     }
 
+    /** The keys that follow a position, up to the end of their part. */
+    public static List<Key> nextKeys(Connection connection, CheckpointStore store, KeyList list, Position position)
+            throws SQLException {
+        List<Key> keys = Key.decodedLines(store.readPart(connection, list.name(), place(position, 0)));
+        return keys.subList(place(position, 1), keys.size());
+    }
+
+    /** @param half 0 for the number of the part, 1 for that of the key */
+    private static int place(Position position, int half) {
+        String at = position.at();
+        return at == null ? 0 : Integer.parseInt(Key.decoded(at).parts().get(half));
+    }
+
     @Override
     public Position begin() {
         return rows == 0 ? Position.nothing() : Position.before("", rows);
@@ -51,9 +65,8 @@ public final class KeyListChunker implements Chunker {
 
     @Override
     public Chunk next(Position before, int size) throws SQLException {
-        List<String> at = Key.decoded(before.at() == null ? "0,0" : before.at()).parts();
-        int part = Integer.parseInt(at.get(0));
-        int first = Integer.parseInt(at.get(1));
+        int part = place(before, 0);
+        int first = place(before, 1);
         if (part != openPart) {
             openKeys = Key.decodedLines(
                     transactions.read(Purpose.CHANGE, connection -> store.readPart(connection, list.name(), part)));

@@ -106,9 +106,7 @@ public final class ReloadDetector {
 
     /** Whether the table seems to have lost the changes that the job has made. */
     public boolean isReloaded(Connection connection, TableSample sample) throws SQLException {
-        // A partitioned table has no storage of its own, so the second half of its identity is always 0.
-        String identity = dialect.identity(connection, plan.key().table());
-        if (!identity.isEmpty() && !identity.endsWith(".0") && identity.equals(sample.identity())) {
+        if (hasSameStorage(connection, sample)) {
             return false;
         }
         Map<Key, String> now = read(
@@ -123,6 +121,27 @@ public final class ReloadDetector {
         }
         // A row with a third value, or a missing row, can be the work of the application.
         return !sample.rows().isEmpty() && (intact == 0 || reverted > intact);
+    }
+
+    /**
+     * Whether most of the next rows of a key list are gone, as after a new load with other keys. The sample of a delete
+     * cannot show that, because its rows are gone in either case.
+     */
+    public boolean hasLostListedRows(Connection connection, TableSample sample, List<Key> next) throws SQLException {
+        Matching matching = plan.matching();
+        if (matching == null || next.size() < ROWS_PER_CHUNK || hasSameStorage(connection, sample)) {
+            return false;
+        }
+        List<Key> examined = next.subList(0, Math.min(CANDIDATES, next.size()));
+        boolean isMostlyGone = 2 * read(connection, examined).size() < examined.size();
+        // The job's own cascades and triggers can have deleted them.
+        return isMostlyGone && !plan.deletesOtherRowsOfItsTable(connection, dialect);
+    }
+
+    /** A partitioned table has no storage of its own, so the second half of its identity is always 0. */
+    private boolean hasSameStorage(Connection connection, TableSample sample) throws SQLException {
+        String identity = dialect.identity(connection, plan.key().table());
+        return !identity.isEmpty() && !identity.endsWith(".0") && identity.equals(sample.identity());
     }
 
     private Map<Key, String> read(Connection connection, List<Key> keys) throws SQLException {

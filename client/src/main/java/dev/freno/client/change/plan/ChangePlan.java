@@ -268,6 +268,14 @@ public record ChangePlan(
                         && last.assigned().isEmpty());
     }
 
+    /** Whether deleting a row can delete further rows of the job's table, through cascades or triggers. */
+    public boolean deletesOtherRowsOfItsTable(Connection connection, Dialect dialect) throws SQLException {
+        Catalog catalog = Catalog.of(connection, dialect);
+        String family = catalog.family(key.table());
+        return SideEffects.of(catalog, key.table(), Event.DELETE, null).stream()
+                .anyMatch(effect -> effect.family() == null || (effect.event() == Event.DELETE && family.equals(effect.family())));
+    }
+
     /** Whether a statement can change only rows of the chunk, each of them once. */
     public boolean changesOnlyTheChunk(int statement) {
         return !statements.get(statement).is(0, "INSERT")

@@ -218,7 +218,8 @@ public final class ChangeJob implements AutoCloseable {
     private @Nullable Saved readCheckpoint(JobStorage from) throws SQLException {
         return transactions.read(Purpose.CHANGE, connection -> {
             Saved saved = from.store().read(connection);
-            earlier = ResumeCheck.of(connection, transactions.dialect(), plan(), detector, from.store(), saved, options.typedNanos());
+            earlier = ResumeCheck.of(
+                    connection, transactions.dialect(), plan(), detector, from.store(), saved, options.typedNanos());
             return saved;
         });
     }

@@ -1,16 +1,16 @@
 package dev.freno.client.change;
 
 import dev.freno.client.change.checkpoint.Checkpoint;
+import dev.freno.client.change.checkpoint.CheckpointStore;
 import dev.freno.client.change.checkpoint.CheckpointStore.Saved;
+import dev.freno.client.change.checkpoint.KeyList;
 import dev.freno.client.change.checkpoint.Position;
+import dev.freno.client.change.chunk.KeyListChunker;
 import dev.freno.client.change.chunk.ReloadDetector;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Key;
 import dev.freno.client.change.sql.TableKey;
-import dev.freno.client.change.checkpoint.CheckpointStore;
-import dev.freno.client.change.checkpoint.KeyList;
-import dev.freno.client.change.chunk.KeyListChunker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -96,8 +96,12 @@ final class ResumeCheck {
             return table + " was emptied or rewritten since then";
         }
         KeyList list = checkpoint.list();
-        if (list != null && plan.isDelete() && detector.hasLostListedRows(
-                connection, checkpoint.sample(), KeyListChunker.nextKeys(connection, store, list, checkpoint.position()))) {
+        if (list != null
+                && plan.isDelete()
+                && detector.hasLostListedRows(
+                        connection,
+                        checkpoint.sample(),
+                        KeyListChunker.nextKeys(connection, store, list, checkpoint.position()))) {
             return "most of the rows that it had listed are gone from " + table
                     + ", which seems to have been emptied and loaded again";
         }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.sql.Sql;
-import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.MySqlServer;
 import dev.freno.lab.SharedLab;
@@ -115,16 +114,18 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
     /** The missing right was retried for a minute, as if it were a lost connection. */
     @Test
-    void statements_onAViewThatTheAccountMayNotExplain_failAtOnce() throws SQLException {
+    void statements_onAViewThatTheAccountMayNotExplain_nameTheGrant() throws SQLException {
         createCounters();
         sql("CREATE VIEW few AS SELECT n FROM numbers WHERE n < 9", "GRANT SELECT, DELETE ON busy.* TO busy_job");
         Task task =
                 new Task.Statements(null, List.of("DELETE FROM counters WHERE id IN (SELECT n FROM few) AND {chunk}"));
 
-        assertThat(run(task, as(JOB)).next())
-                .isInstanceOfSatisfying(
-                        Step.Failed.class,
-                        failed -> assertThat(failed.failure().kind()).isEqualTo(SqlFailure.Kind.FINAL));
+        String grant = "GRANT SHOW VIEW ON `busy`.* TO 'busy_job'@'%'";
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(run(task, as(JOB))))
+                .withMessageEndingWith(grant);
+        sql(grant);
+        assertThat(finish(run(task, as(JOB))).changed()).isEqualTo(8);
     }
 
     /** Rows were kept although nobody else wrote, because the account may not read the body of the function. */

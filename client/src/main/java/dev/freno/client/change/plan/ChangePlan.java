@@ -273,7 +273,8 @@ public record ChangePlan(
         Catalog catalog = Catalog.of(connection, dialect);
         String family = catalog.family(key.table());
         return SideEffects.of(catalog, key.table(), Event.DELETE, null).stream()
-                .anyMatch(effect -> effect.family() == null || (effect.event() == Event.DELETE && family.equals(effect.family())));
+                .anyMatch(effect ->
+                        effect.family() == null || (effect.event() == Event.DELETE && family.equals(effect.family())));
     }
 
     /** Whether a statement can change only rows of the chunk, each of them once. */

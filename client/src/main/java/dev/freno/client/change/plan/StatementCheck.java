@@ -3,6 +3,7 @@ package dev.freno.client.change.plan;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Query;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.client.change.sql.SqlTokenizer.Token;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.Template;
@@ -114,6 +115,13 @@ public final class StatementCheck {
         try {
             rows = new StatementCheck(connection, dialect, key).check(statements);
         } catch (SQLException wrong) {
+            if (wrong.getErrorCode() == SqlFailure.NO_EXPLAIN_IN_MYSQL) {
+                throw new IllegalArgumentException(
+                        "the account may not see the query plan of a view, by which freno checks the statement."
+                                + " Run first: GRANT SHOW VIEW ON `"
+                                + connection.getCatalog().replace("`", "``") + "`.* TO " + dialect.account(connection),
+                        wrong);
+            }
             throw AMBIGUOUS.equals(wrong.getSQLState()) || wrong.getErrorCode() == AMBIGUOUS_IN_MYSQL
                     ? new SQLException(
                             wrong.getMessage() + ". If it is in the key of " + key.table()

@@ -34,7 +34,7 @@ public record SqlFailure(Kind kind, SQLException cause) {
     private static final Set<Integer> FULL_IN_MYSQL = Set.of(1021, 1114);
 
     /** {@code EXPLAIN} of a query on a view needs the right {@code SHOW VIEW}. */
-    private static final int NO_EXPLAIN_IN_MYSQL = 1345;
+    public static final int NO_EXPLAIN_IN_MYSQL = 1345;
 
     /** The account has too many connections at the moment, which has the state of a wrong statement. */
     private static final Set<Integer> CROWDED_IN_MYSQL = Set.of(1203, 1226);

@@ -1,39 +1,38 @@
 package dev.freno.server.group;
 
-/** What became of a command. */
+/** The outcome of a command that changes the rules, such as throttling an app. */
 public sealed interface CommandResult {
-    /** It is durable on a majority and in force on this node. */
+    /** The command is stored durably (in raft, on a majority of the nodes) and is in force on this node. */
     record Committed() implements CommandResult {}
 
     /**
-     * It was understood and changes nothing.
+     * The command was rejected, and the rules are unchanged.
      *
-     * @param why for the one who sent it
+     * @param why the reason, for the client that sent the command
      */
     record Refused(String why) implements CommandResult {}
 
     /**
-     * The group has too much under way to take it on; nothing has changed, and it may be sent again.
+     * Too many commands are in flight to accept this one. The rules are unchanged, and the client may retry.
      *
-     * @param why for the one who sent it
+     * @param why the reason, for the client that sent the command
      */
     record Busy(String why) implements CommandResult {}
 
     /**
-     * What the group keeps its rules in failed before the command was under way; nothing has changed, and it may be sent
-     * again.
+     * The storage of the rules failed before the commit was sent. The rules are unchanged, and the client may retry.
      *
-     * @param why for the one who sent it
+     * @param why the reason, for the client that sent the command
      */
     record Failed(String why) implements CommandResult {}
 
-    /** Nobody leads, or this node does not; nothing has changed. */
+    /** The command was not executed, because this node is not the leader or the group has no leader. */
     record NoLeader() implements CommandResult {}
 
     /**
-     * No answer in time, or the group broke while it was under way: it may or may not come into force.
+     * The command timed out, or the group failed while the command was in flight. It may or may not take effect.
      *
-     * @param why for the one who sent it
+     * @param why the reason, for the client that sent the command
      */
     record Unknown(String why) implements CommandResult {}
 }

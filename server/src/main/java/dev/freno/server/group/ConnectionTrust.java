@@ -8,8 +8,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges what nodes show each other. It does so only together with the connection, which says who was meant; without one it trusts
- * nobody. Thread-safe.
+ * Base class of the trust managers for TLS between freno nodes. A certificate is only checked together with its
+ * {@link SSLEngine}, which names the expected peer; all other overloads reject every certificate. Thread-safe.
  */
 abstract class ConnectionTrust extends X509ExtendedTrustManager {
     @Override

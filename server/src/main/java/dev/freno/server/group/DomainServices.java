@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The services of a group's domain, and the leaders of the domains that it shares its health with.
+ * The healthy nodes of this node's domain (its election group in the MySQL backend), and the leaders of related
+ * domains.
  *
- * @param leadersByDomain the service that leads each domain of the same share domain, this node's own domain left out
- * @param healthy the services of this node's domain that were healthy when last looked at, in the order of their ids
+ * @param leadersByDomain the service id of the leader of each other domain that has the same share domain
+ * @param healthy the sorted service ids of the nodes in this node's domain that were healthy at the last poll
  */
 public record DomainServices(Map<String, String> leadersByDomain, List<String> healthy) {
     public DomainServices {

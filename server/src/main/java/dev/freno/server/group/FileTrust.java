@@ -12,20 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Believes certificates that the authorities in a file have signed. The file is read at each handshake; while it cannot be used, the one before counts. Thread-safe.
+ * Trusts certificates signed by the certificate authorities (CAs) in a PEM file. The file is reread at each TLS
+ * handshake; while it is unusable, its last valid content applies. Thread-safe.
  */
 public final class FileTrust extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(FileTrust.class);
 
     private final Path authorities;
     private volatile X509ExtendedTrustManager newest;
-    /** The last one that was logged. */
+    /** The last logged error about the CA file, so that the same error is not logged at every handshake. */
     private volatile String problem = "";
 
     /**
-     * Reads it for the first time.
+     * Loads the certificate authorities from a PEM file.
      *
-     * @throws PemException if it cannot be used
+     * @throws PemException if the file is unreadable or invalid
      */
     public FileTrust(Path authorities) throws PemException {
         this.authorities = authorities;

@@ -7,38 +7,42 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that share one leader and one set of rules; a single node is a group of one.
+ * The freno nodes that share one leader and one set of rules (throttles, skipped hosts and exemptions). A single node
+ * is a group of one.
  *
  * <p>Thread-safe. {@link #isLeading}, {@link #rules} and {@link #status} never block and may be called for every check.
  */
 public interface Group extends AutoCloseable {
     /**
-     * Whether this node may answer for the group at this instant. False once the lease under which it leads could have
-     * run out, whether or not it has heard of another leader.
+     * Returns whether this node may answer checks as the leader right now. The result is false as soon as the leader
+     * lease could have expired, even if this node has not yet learned of a new leader.
      */
     boolean isLeading();
 
-    /** The newest rules known to this node; on the leader, with every command it has acknowledged. */
+    /** Returns this node's latest copy of the rules. On the leader, the copy includes every acknowledged command. */
     Rules rules();
 
     /**
-     * Proposes a change of the rules. Returns at once; the outcome comes when it is known, within a bounded time. {@link
-     * CommandResult.Committed} means that a majority has it on disk.
+     * Proposes a change of the rules without blocking. The returned stage completes within a bounded time;
+     * {@link CommandResult.Committed} means that the change is stored durably.
      */
     CompletionStage<CommandResult> submit(RuleCommand command);
 
-    /** What operators and load balancers are told about this node and its leader. */
+    /** Returns this node's role and current leader, as reported to operators and load balancers. */
     GroupStatus status();
 
-    /** The nodes of the group, as far as this node knows them, in the order of their names. Never blocks. */
+    /** Returns the known members of the group, sorted by name. Never blocks. */
     List<Member> members();
 
-    /** Asks all members how they are. Blocks for three seconds at most. Null if this kind of group cannot be asked. */
+    /**
+     * Queries the state of every member, and blocks for at most three seconds. Returns null if this kind of group does
+     * not support such queries.
+     */
     default @Nullable GroupReport look() {
         return null;
     }
 
-    /** What an operator has to know of this node's part in the group: sentences without a full stop. Never blocks. */
+    /** Returns warnings for the operator about this node's group membership, without final periods. Never blocks. */
     default List<String> warnings() {
         return status().forced()
                 ? List.of("Leadership of this node is forced: it answers as leader, and takes no commands")
@@ -46,14 +50,15 @@ public interface Group extends AutoCloseable {
     }
 
     /**
-     * Gives leadership away in order, before this node stops: from the call on {@link #isLeading} is false, and this node
-     * does not stand for leadership again. Returns when another node is known to lead, or none can be, or time is up:
-     * blocks for two seconds at most. Until {@link #close}, this node takes part as one that follows. Where it does not
-     * lead, or is forced to, nothing happens. Idempotent.
+     * Hands over leadership gracefully before this node stops. From this call on, {@link #isLeading} is false and this
+     * node never claims leadership again; it remains a follower until {@link #close}.
+     *
+     * <p>Blocks until another node is the leader or no successor is available, for at most two seconds. Transfers
+     * nothing if this node is not the leader, or if its leadership is forced. Idempotent.
      */
     void handOver();
 
-    /** Leaves the group, releasing leadership and files; idempotent, blocks for some seconds at most. */
+    /** Leaves the group, and releases leadership and open files. Idempotent; blocks for a few seconds at most. */
     @Override
     void close();
 }

@@ -12,9 +12,10 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 
 /**
- * A key for one purpose, made from a group's secret: it signs, and checks what others have signed.
+ * An HMAC-SHA256 key for one purpose, derived from the {@code GroupSecret} with HKDF. It creates and verifies
+ * signatures.
  *
- * <p>Confined to one thread, or to one after the other.
+ * <p>Not thread-safe.
  */
 public final class GroupKey {
     private static final String MAC = "HmacSHA256";
@@ -22,10 +23,10 @@ public final class GroupKey {
 
     private final Mac mac;
 
-    /** What is signed with a key, and with no other. */
+    /** The kinds of signed data. Each kind has its own key, so a signature is never valid for another kind. */
     public enum Purpose {
         RAFT_CERTIFICATE,
-        /** A request that a node passes on. */
+        /** An HTTP request that one node forwards to another. */
         HTTP_REQUEST,
         HTTP_ANSWER
     }
@@ -47,7 +48,10 @@ public final class GroupKey {
         }
     }
 
-    /** A signature over these parts, each with its length, so that none can run into the next; 43 characters of base64url. */
+    /**
+     * Returns the HMAC of the given byte arrays, as 43 characters of base64url. Each array is prefixed with its length,
+     * so that ("ab", "c") and ("a", "bc") have different signatures.
+     */
     public String sign(byte[]... parts) {
         for (byte[] part : parts) {
             mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).array());
@@ -56,7 +60,7 @@ public final class GroupKey {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(mac.doFinal());
     }
 
-    /** Whether this is the signature of these parts; takes as long whatever is wrong. */
+    /** Verifies the signature of the given byte arrays. The comparison takes constant time, against timing attacks. */
     public boolean isSigned(String signature, byte[]... parts) {
         return MessageDigest.isEqual(
                 sign(parts).getBytes(StandardCharsets.US_ASCII), signature.getBytes(StandardCharsets.UTF_8));

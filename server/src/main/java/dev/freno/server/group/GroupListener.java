@@ -4,28 +4,28 @@ import dev.freno.core.rules.Rules;
 import java.util.Set;
 
 /**
- * Hears of changes in the group. Called on a thread of the group, one call at a time; must return quickly and must not
- * call back into the group's blocking methods.
+ * Receives changes of the group's leadership, rules and members. Methods are called one at a time, on a thread of the
+ * group. They must return quickly, and must not call the group's blocking methods.
  */
 public interface GroupListener {
-    /** This node began or ceased to lead. */
+    /** Called when this node gains or loses leadership. */
     void leadershipChanged(boolean leading);
 
-    /** A command, a snapshot or another node changed the rules. */
+    /** Called when the rules have changed through a command, a snapshot or another node. */
     void rulesChanged(Rules rules);
 
     /**
-     * Nodes were added to the group or removed from it. Only of groups that have members.
+     * Called when nodes were added to the raft group or removed from it.
      *
-     * @param before the raft addresses of those that had a vote
-     * @param now the raft addresses of those that have one
+     * @param before the raft addresses of the voting members before the change
+     * @param now the raft addresses of the voting members after the change
      */
     default void membersChanged(Set<String> before, Set<String> now) {}
 
     /**
-     * A member answers no more, or does again. Only the one that leads hears of that, and only of groups that have members.
+     * Called on the raft leader when a follower becomes unreachable, or reachable again.
      *
-     * @param member its raft address
+     * @param member the raft address of the follower
      */
     default void memberAnswers(String member, boolean answers) {}
 }

@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group and its nodes at one moment, as seen through their raft ports.
+ * The state of a raft group at one moment, collected by querying the raft port of each node.
  *
- * @param configured the members by the configuration of the one who looks, in their order
- * @param nodes what each node says of itself, in the order of their addresses
- * @param leaderHttp where the leader serves HTTP, by its own word; null while that is not known
- * @param about what else is known of each node; those of which nothing is known are missing
+ * @param configured the members in the configuration of the querying process, sorted by address
+ * @param nodes the state that each node reported, sorted by address
+ * @param leaderHttp the HTTP address that the leader reported; null if unknown
+ * @param about the version and clock offset of each node for which they are known
  */
 public record GroupReport(
         List<InstanceKey> configured,
@@ -34,12 +34,12 @@ public record GroupReport(
         this(configured, nodes, leaderHttp, Map.of());
     }
 
-    /** What else is known of a node. */
+    /** Returns the freno version and clock offset of a node, or {@link PeerAbout#UNKNOWN}. */
     public PeerAbout about(InstanceKey node) {
         return about.getOrDefault(node, PeerAbout.UNKNOWN);
     }
 
-    /** A node that takes itself for the leader, and what it says. */
+    /** A node that reports itself as the raft leader, with the state that it reported. */
     public record Leader(InstanceKey address, PeerState.Member view) {}
 
     private static Stream<PeerState.Member> told(Map<InstanceKey, PeerState> nodes) {
@@ -48,17 +48,19 @@ public record GroupReport(
                 .map(PeerState.Member.class::cast);
     }
 
-    /** Whether any node holds data of the group. */
+    /** Returns whether any reachable node holds raft data of the group. */
     public boolean hasMember() {
         return told(nodes).findAny().isPresent();
     }
 
-    /** Whether all nodes answer, and none holds data of the group: then nothing is lost if they begin it again. */
+    /**
+     * Returns whether all nodes are reachable and have no raft data, so that bootstrapping a new group loses nothing.
+     */
     public boolean isBeginning() {
         return !nodes.isEmpty() && nodes.values().stream().allMatch(PeerState.Empty.class::isInstance);
     }
 
-    /** The node that leads by its own word; of several the one with the newest term; null while none is known to. */
+    /** Returns the node that reports itself as leader, or null if none does. Among several, the highest term wins. */
     public @Nullable Leader leader() {
         return nodes.entrySet().stream()
                 .filter(node -> node.getValue() instanceof PeerState.Member member && member.leads())
@@ -68,8 +70,8 @@ public record GroupReport(
     }
 
     /**
-     * The members that the group itself has agreed on, by the word of the leader; without one, of the node with the newest term. In the
-     * order of their addresses; empty while that is not known.
+     * Returns the members of the raft group as reported by the leader or, without a leader, by the node with the
+     * highest term. The list is sorted by address, and empty if the members are unknown.
      */
     public List<InstanceKey> members() {
         Leader leader = leader();
@@ -82,12 +84,14 @@ public record GroupReport(
         return members.stream().sorted().toList();
     }
 
-    /** Whether the group has other members than the configuration says. False while its members are not known. */
+    /**
+     * Returns whether the actual members differ from the configured members; false if the actual members are unknown.
+     */
     public boolean differs() {
         return !members().isEmpty() && !members().equals(configured);
     }
 
-    /** Whether more than half of the members answer and hold data. */
+    /** Returns whether more than half of the members are reachable and hold raft data. */
     public boolean hasMajority() {
         List<InstanceKey> members = members();
         long answering = members.stream()

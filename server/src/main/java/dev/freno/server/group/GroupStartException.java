@@ -1,9 +1,8 @@
 package dev.freno.server.group;
 
 /**
- * A node cannot take part in its group: its data directory is in use or unreadable, its address is taken, or what is
- * stored contradicts the configuration. Nothing of the group is left open. The message is for the operator and says what
- * to do.
+ * Thrown when a node cannot join its group: its data directory is locked or unreadable, its address is in use, or its
+ * stored data contradicts the configuration. No resources are left open. The message tells the operator what to do.
  */
 public final class GroupStartException extends Exception {
     public GroupStartException(String message) {

@@ -4,17 +4,16 @@ import dev.freno.core.store.InstanceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's view of its group.
+ * One node's view of its group, as shown by the status routes.
  *
- * @param serviceId how the group names this node
- * @param state this node's part as the group sees it, in the words of the HTTP contract for its kind of group, for
- *     example {@code Leader}
- * @param leader how the group names its leader, null while none is known; this node itself where it is forced
- * @param leaderHttp where the leader's HTTP is reached, null while that is not known
- * @param leading whether this node answers as leader
- * @param healthy whether this node takes part in the group
- * @param forced whether this node answers as leader because an operator said so, whatever {@code state} says
- * @param services what the group knows of the services around it, null where its kind does not keep such lists
+ * @param serviceId the name of this node in the group
+ * @param state this node's role, as the HTTP API names it for this kind of group, for example {@code Leader}
+ * @param leader the name of the leader, or null if unknown; this node's own name if its leadership is forced
+ * @param leaderHttp the HTTP address of the leader, or null if unknown
+ * @param leading whether this node answers checks as the leader
+ * @param healthy whether this node is in contact with its group
+ * @param forced whether this node acts as leader because of {@code ForceLeadership}, regardless of {@code state}
+ * @param services the healthy nodes and the leaders of related domains; null unless the group uses a MySQL backend
  */
 public record GroupStatus(
         String serviceId,

@@ -8,13 +8,13 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Trusts the certificates of nodes that know one of these secrets, and of those that this node connects to only the one whose name it
- * has used. Dates do not matter. Thread-safe.
+ * Trusts node certificates that were created with one of the configured group secrets. On outgoing connections, the
+ * name in the certificate must also match the dialled address. Validity dates are ignored. Thread-safe.
  */
 public final class GroupTrust extends ConnectionTrust {
     private final List<GroupSecret> secrets;
 
-    /** By these secrets; there is one, or more. */
+    /** Creates a trust manager that accepts any of the given group secrets. The list must not be empty. */
     public GroupTrust(List<GroupSecret> secrets) {
         this.secrets = List.copyOf(secrets);
     }
@@ -36,7 +36,7 @@ public final class GroupTrust extends ConnectionTrust {
         }
     }
 
-    /** IPv6 addresses come with brackets or without. */
+    /** Compares two {@code host:port} addresses, allowing for an IPv6 address without brackets. */
     private static boolean isSame(String name, String wanted) {
         try {
             return name.equalsIgnoreCase(wanted) || name.equalsIgnoreCase(bracketed(wanted));

@@ -1,13 +1,13 @@
 package dev.freno.server.group;
 
 /**
- * For how long this node may claim to lead. The lease is never open-ended: it holds until an instant, and that instant is
- * moved on only by proof, counted from before it was asked for. A node that is frozen or cut off, and so hears nothing of
- * it, has stopped leading when it looks at its clock.
+ * The period during which this node may act as leader. The lease always has an expiry time, which only a confirmed
+ * renewal extends, counted from before the renewal was requested. A frozen or partitioned node therefore finds on its
+ * own clock that its lease has expired, without any message from other nodes.
  *
- * <p>Proofs count from {@link #begin} on, until {@link #end} or {@link #suspend}.
+ * <p>Renewals are accepted from {@link #begin} until {@link #end} or {@link #suspend}.
  *
- * <p>Thread-safe. Instants are monotonic nanoseconds of the node's clock.
+ * <p>Thread-safe. All times are nanoseconds of the node's monotonic clock.
  */
 public final class LeaderLease {
     public static final long BEFORE_ALL = Long.MIN_VALUE;
@@ -19,34 +19,34 @@ public final class LeaderLease {
     private boolean suspended;
     private boolean over;
 
-    /** Whether this node leads at this instant; may be asked for every check. */
+    /** Returns whether the leader lease is valid at the given time. Cheap enough to call for every check. */
     public boolean isValidAt(long nowNanos) {
-        long until = validUntilNanos; // read first: it is written after the instant from which it may hold
+        long until = validUntilNanos; // Read the expiry first, because it is written after the lease's start time.
         return nowNanos < until && nowNanos >= notBeforeNanos;
     }
 
-    /** Names the present epoch, to be brought back to {@link #confirm} with the proof. */
+    /** Returns the lease's current epoch. Read it before requesting a renewal, and pass it to {@link #confirm}. */
     public synchronized int epoch() {
         return epoch;
     }
 
-    /** Ends what there was, and lets proofs count; none makes the lease valid before that instant. */
+    /** Ends any previous lease and starts accepting renewals. The new lease is not valid before {@code fromNanos}. */
     public synchronized void begin(long fromNanos) {
         end();
         notBeforeNanos = fromNanos;
         begun = true;
     }
 
-    /** Whether proofs count now. */
+    /** Returns whether the lease accepts renewals: it has begun, and is neither suspended nor permanently ended. */
     public synchronized boolean isOpen() {
         return begun && !suspended && !over;
     }
 
     /**
-     * Moves the lease on, unless it was cut short or ended since the proof was asked for.
+     * Extends the lease, unless the lease was shortened or ended after the renewal was requested.
      *
-     * @param askedIn the epoch in which the proof was asked for
-     * @param untilNanos until when the proof holds, counted from when it was asked for
+     * @param askedIn the epoch in which the renewal was requested
+     * @param untilNanos the new expiry time, counted from when the renewal was requested
      */
     public synchronized void confirm(int askedIn, long untilNanos) {
         if (askedIn == epoch && isOpen()) {
@@ -54,20 +54,23 @@ public final class LeaderLease {
         }
     }
 
-    /** Cuts the lease short, by {@link #BEFORE_ALL} to nothing, and voids proofs under way. */
+    /** Shortens the lease to the given time, and invalidates renewals in flight. {@link #BEFORE_ALL} expires it now. */
     public synchronized void limit(long untilNanos) {
         epoch++;
         validUntilNanos = Math.min(validUntilNanos, untilNanos);
     }
 
-    /** Ends the lease at once, until it begins anew. */
+    /** Ends the lease immediately. Renewals are ignored until the next {@link #begin}. */
     public synchronized void end() {
         limit(BEFORE_ALL);
         begun = false;
         suspended = false;
     }
 
-    /** Ends the lease at once, and lets no proof revive it before {@link #resume}. Returns whether proofs counted. */
+    /**
+     * Expires the lease immediately, and ignores renewals until {@link #resume}. Returns whether the lease was
+     * accepting renewals before this call.
+     */
     public synchronized boolean suspend() {
         boolean was = isOpen();
         if (was) {
@@ -77,12 +80,15 @@ public final class LeaderLease {
         return was;
     }
 
-    /** Lets proofs count again. */
+    /** Accepts lease renewals again after {@link #suspend}. */
     public synchronized void resume() {
         suspended = false;
     }
 
-    /** Ends the lease at once, and for as long as the process lives. Must come before anything that tells others so. */
+    /**
+     * Ends the lease for the remaining life of the process. Call this before notifying other nodes that this node has
+     * given up leadership.
+     */
     public synchronized void endForGood() {
         over = true;
         end();

@@ -5,13 +5,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a group, as another one, or itself, knows it at one moment. The leader knows more than the others.
+ * The status of one group member, as seen by this node. Only the raft leader has all of these values.
  *
- * @param http where the other nodes reach its HTTP, null while that is not known
- * @param answers whether it answers within the group, null where that is not known
- * @param entriesBehind how many committed entries of the log it has not got yet, 0 or more; null where that is not known
- * @param sinceAnswer how long ago it last answered, null where that is not known
- * @param about its version and its clock, as far as they are known
+ * @param http the member's HTTP address for other nodes, or null if unknown
+ * @param answers whether the member is reachable within the group, or null if unknown
+ * @param entriesBehind the number of committed log entries that the member lacks (0 or more), or null if unknown
+ * @param sinceAnswer the time since the member's last response, or null if unknown
+ * @param about the member's freno version and clock offset, if known
  */
 public record Member(
         String name,
@@ -22,7 +22,7 @@ public record Member(
         @Nullable Long entriesBehind,
         @Nullable Duration sinceAnswer,
         PeerAbout about) {
-    /** One of which no more is known. */
+    /** Creates a member whose freno version and clock offset are unknown. */
     public Member(
             String name,
             @Nullable InstanceKey http,

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The group of a single node that has no directory. The node leads from its start, and its rules end with the process.
+ * The group of a single node without a data directory. The node is the leader from its start, and its rules are kept in
+ * memory only.
  *
  * <p>Thread-safe.
  */
@@ -31,7 +32,7 @@ public final class MemoryGroup implements Group {
         this.expiry = new Worker("freno-rules", moments);
     }
 
-    /** Starts the group, and reports to the listener that the node with this name leads. */
+    /** Starts the group, and notifies the listener that this node is the leader. */
     public static MemoryGroup open(String name, GroupListener listener, Moments moments) {
         MemoryGroup group = new MemoryGroup(name, listener, moments);
         listener.leadershipChanged(true);

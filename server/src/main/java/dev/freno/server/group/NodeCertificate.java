@@ -21,15 +21,15 @@ import java.util.regex.Pattern;
 import javax.net.ssl.X509KeyManager;
 
 /**
- * The certificate that a node makes for itself at each start, and its key. No authority signs it. Its subject is the node's
- * name; its issuer holds a tag for each secret that the node has, which only who knows that secret can make for this name
- * and this key. It is valid for ever: what ends it is another secret.
+ * Creates the self-signed TLS certificate and key that a node generates at each start. The subject is the node's name.
+ * The issuer field holds one tag for each group secret: an HMAC of the name and the public key, which only a holder of
+ * that secret can compute. The certificate never expires; changing the secret revokes it.
  *
- * <p>The name has to be in it. Raft does not check for whom a message was meant, so who sits between nodes could lead all of a
- * leader's connections to one follower and have that count as a majority.
+ * <p>The certificate must contain the name because raft does not verify the recipient of a message. Otherwise a man in
+ * the middle could route all of a leader's connections to one follower, which would then count as a majority.
  */
 public final class NodeCertificate {
-    // The few elements of ASN.1 that a certificate is made of, and their lengths in DER.
+    // The ASN.1 tags and DER length constants that are needed to encode a certificate.
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
     private static final int UTF8_STRING = 0x0c;
@@ -47,10 +47,10 @@ public final class NodeCertificate {
     private NodeCertificate() {}
 
     /**
-     * Makes a key, and a certificate for it. Takes a tenth of a second in a process that has just started.
+     * Generates a P-256 key pair and a self-signed certificate. Takes about 0.1 s in a freshly started JVM.
      *
-     * @param name where the others reach this node, {@code host:port}
-     * @param secrets at least one
+     * @param name the raft address of this node, as {@code host:port}
+     * @param secrets the group secrets; at least one
      */
     public static X509KeyManager create(String name, List<GroupSecret> secrets) {
         try {
@@ -97,7 +97,7 @@ public final class NodeCertificate {
     private static byte[] time(String text) {
         return element(GENERALIZED_TIME, text.getBytes(US_ASCII));
     }
-    /** An element with these contents, one after the other. */
+    /** Encodes one DER element: the tag, the length, and the concatenated contents. */
     private static byte[] element(int tag, byte[]... contents) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (byte[] content : contents) {
@@ -119,13 +119,13 @@ public final class NodeCertificate {
         return element.toByteArray();
     }
 
-    /** Whose certificate it says it is; empty where it is none like those made here. */
+    /** Returns the node name in the certificate's subject, or an empty string unless it has exactly one common name. */
     static String nameIn(X509Certificate certificate) {
         List<String> names = names(certificate.getSubjectX500Principal().getName());
         return names.size() == 1 ? names.getFirst() : "";
     }
 
-    /** Whether somebody who knows the secret that this key is made from has made the certificate. */
+    /** Returns whether the certificate was created by a holder of the group secret from which the key is derived. */
     static boolean isTagged(X509Certificate certificate, GroupKey key) {
         byte[] name = nameIn(certificate).getBytes(UTF_8);
         byte[] publicKey = certificate.getPublicKey().getEncoded();

@@ -12,24 +12,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nodes prove to each other over HTTP by a secret that they share: that a request comes from one of them, and that an
- * answer is what one of them says to that very request. There are two secrets while one takes the place of the other: all
- * sign, and the signature of any is enough.
+ * Signs and verifies HTTP messages between freno nodes with the shared group secret. A signature proves that a request
+ * comes from a member, or that a response is a member's reply to exactly that request. During secret rotation there are
+ * two secrets: messages are signed with both, and either signature is accepted.
  *
- * <p>A proof is a text of printable ASCII: for a request its {@link Stamp}, then one signature for each secret; for an answer
- * the signatures alone. Nobody without a secret can tell the proof of a request beforehand, so that no answer can have been
- * collected for it.
+ * <p>A proof is printable ASCII. A request's proof is its {@link Stamp} followed by one signature per secret; a
+ * response's proof is only the signatures. Without a secret, a request's proof is unpredictable, so an attacker cannot
+ * record a matching response in advance.
  *
  * <p>Thread-safe.
  */
 public final class NodeProofs {
-    /** The header that has the proof, on requests and on answers. */
+    /** The HTTP header that carries the signatures of a request or response between nodes. */
     public static final String HEADER = "x-freno-proof";
 
-    /** On a request: the name of the node that sends it. */
+    /** The request header with the name of the forwarding node. */
     public static final String BY = "x-freno-forwarded-by";
 
-    /** On a request: who the client of that node is. */
+    /** The request header with the identity of the client whose request is forwarded. */
     public static final String CALLER = "x-freno-caller";
 
     private static final int RUN_BYTES = 12;
@@ -41,12 +41,12 @@ public final class NodeProofs {
     private long count;
 
     /**
-     * A request of one node to another, as both see it.
+     * The signed fields of an HTTP request that one node forwards to another.
      *
-     * @param to the node that is asked, as the group names it
-     * @param by the node that asks
-     * @param forwardedFor where its client is, by what that one and proxies say
-     * @param caller who its client is
+     * @param to the group's name for the receiving node
+     * @param by the name of the forwarding node
+     * @param forwardedFor the address of the original client, as reported by the client and by proxies
+     * @param caller the identity of the original client
      */
     public record Request(String to, String by, String forwardedFor, String caller, String method, String target) {
         byte[][] with(String stamp) {
@@ -57,11 +57,11 @@ public final class NodeProofs {
     }
 
     /**
-     * What a node answers to another, as it is on the wire and as both see it. Immutable: nobody changes the body.
+     * The signed fields of an HTTP response from one node to another. Callers must not modify the body.
      *
-     * @param contentType empty where there is none
-     * @param leading who leads, by the word of the one who answers
-     * @param body empty for HEAD
+     * @param contentType the {@code Content-Type} header, or an empty string
+     * @param leading the leader as reported by the responding node
+     * @param body the response body as transmitted; empty for HEAD
      */
     public record SignedAnswer(int status, String contentType, String leading, Buffer body) {
         byte[][] to(Request request, String proof) {
@@ -78,15 +78,15 @@ public final class NodeProofs {
     }
 
     /**
-     * When a request was signed, and a name that no other has.
+     * The signing time and unique nonce of a forwarded request, used to detect replays.
      *
-     * @param epochMillis by the clock of the one who signed
-     * @param name without blanks
+     * @param epochMillis the signing time on the sender's clock
+     * @param name the nonce, without spaces
      */
     public record Stamp(long epochMillis, String name) {
         private static final char COLON = ':';
 
-        /** Of a text that was signed, so that nobody else can have made it. */
+        /** Parses a stamp. Call this only after verifying the signature, because the format is not validated. */
         static Stamp parse(String text) {
             int end = text.indexOf(COLON);
             return new Stamp(Long.parseLong(text, 0, end, 10), text.substring(end + 1));
@@ -98,7 +98,7 @@ public final class NodeProofs {
         }
     }
 
-    /** By these secrets; there is one, or more. */
+    /** Creates a signer and verifier for the given group secrets. The list must not be empty. */
     public NodeProofs(List<GroupSecret> secrets) {
         requests = keys(secrets, Purpose.HTTP_REQUEST);
         answers = keys(secrets, Purpose.HTTP_ANSWER);
@@ -111,13 +111,13 @@ public final class NodeProofs {
         return secrets.stream().map(secret -> new GroupKey(secret, purpose)).toList();
     }
 
-    /** Signs a request that is sent now. No two proofs are the same. */
+    /** Signs an outgoing request. Each call returns a different proof, because it contains a new nonce. */
     public synchronized String ofRequest(Request request, long epochMillis) {
         String stamp = new Stamp(epochMillis, run + '.' + count++).toString();
         return stamp + GAP + sign(requests, request.with(stamp));
     }
 
-    /** When and under which name a request was signed; null where this is no proof of it. */
+    /** Verifies a request's proof, and returns its signing time and nonce; null if the proof is invalid. */
     public synchronized @Nullable Stamp stampOf(Request request, String proof) {
         int end = proof.indexOf(GAP);
         if (end < 0) {
@@ -128,18 +128,18 @@ public final class NodeProofs {
     }
 
     /**
-     * Signs an answer.
+     * Signs the response to a forwarded request.
      *
-     * @param proof of the request, as it came, whether or not it is one
+     * @param proof the request's proof header as received, valid or not
      */
     public synchronized String ofAnswer(SignedAnswer answer, Request request, String proof) {
         return sign(answers, answer.to(request, proof));
     }
 
     /**
-     * Whether a node that has the secret gave this answer to this request.
+     * Returns whether a node that holds the group secret signed this response for exactly this request.
      *
-     * @param proof of the request, as it was sent
+     * @param proof the request's proof header as sent
      */
     public synchronized boolean isAnswer(String signatures, SignedAnswer answer, Request request, String proof) {
         return isSigned(answers, signatures, answer.to(request, proof));

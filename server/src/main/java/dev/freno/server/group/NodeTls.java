@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How a node connects to the HTTP of others, which is configured like its own. */
+/** TLS options for HTTP requests to other freno nodes, which are assumed to have the same TLS setup as this node. */
 public final class NodeTls {
     private NodeTls() {}
 
     /**
-     * For requests whose answers say who may write.
+     * Returns client options for requests whose responses can allow writes, so that the peer must be authenticated.
      *
-     * @param own how this node serves HTTP, null for in the clear
-     * @param proven whether answers prove by a secret where they come from: any certificate will do then
+     * @param own this node's TLS settings for HTTP; null for plain HTTP
+     * @param proven whether responses are signed with the group secret; if so, any server certificate is accepted
      */
     public static HttpClientOptions options(@Nullable WebTls own, boolean proven) {
         if (own == null) {
@@ -39,12 +39,17 @@ public final class NodeTls {
                         .setTrustOptions(TrustOptions.wrap(new NodeTrust(own.certificate())));
     }
 
-    /** For requests whose answers can stop jobs at worst; by TLS only where the URL says so. */
+    /**
+     * Returns client options that accept any certificate, for requests whose forged response could at worst stop jobs.
+     * TLS is used only for {@code https} URLs.
+     */
     public static HttpClientOptions unverified(@Nullable WebTls own) {
         return withKey(own).setTrustAll(true).setVerifyHost(false);
     }
 
-    /** Nodes may ask each other for certificates, as they ask their clients. */
+    /**
+     * Adds this node's certificate as client certificate, if the nodes are configured to request client certificates.
+     */
     private static HttpClientOptions withKey(@Nullable WebTls own) {
         HttpClientOptions options = new HttpClientOptions();
         return own == null || own.clients() == WebTls.Clients.NO_CERTIFICATE
@@ -52,14 +57,19 @@ public final class NodeTls {
                 : options.setKeyCertOptions(KeyCertOptions.wrap(new NodeKey(own.certificate(), own.key())));
     }
 
-    /** Shows this node's own certificate to other nodes. The files are read at each handshake; while they cannot be used, the ones before count. */
+    /**
+     * Presents this node's TLS certificate to other nodes. The certificate and key files are reread at each handshake;
+     * while they are unusable, their last valid content applies.
+     */
     public static final class NodeKey extends X509ExtendedKeyManager {
         private static final Logger LOG = LoggerFactory.getLogger(NodeKey.class);
 
         private final Path certificate;
         private final Path key;
         private volatile @Nullable X509ExtendedKeyManager newest;
-        /** The last one that was logged. */
+        /**
+         * The last logged error about the certificate files, so that the same error is not logged at every handshake.
+         */
         private volatile String problem = "";
 
         public NodeKey(Path certificate, Path key) {

@@ -11,9 +11,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the certificate of another node if it is this node's own, which all nodes may share whatever their names are; or if it
- * has the name of that node and comes from an authority that the JVM knows, or that stands in the file of this node's own
- * certificate. That file is read at each handshake, so that a new one counts at once; while it cannot be used, the one before does.
+ * Verifies the HTTPS certificate of another node. A certificate that is in this node's own certificate file is always
+ * accepted, so that all nodes can share one. Any other certificate must match the peer's host name, and be signed by a
+ * CA in that file or in the JVM's trust store.
+ *
+ * <p>The file is reread at each handshake; while it is unusable, its last valid content applies.
  */
 final class NodeTrust extends ConnectionTrust {
     private final Path own;

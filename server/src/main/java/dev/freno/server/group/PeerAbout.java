@@ -7,11 +7,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says about itself, apart from its part in the group.
+ * The freno version, clock offset and forced leadership that a node reports about itself.
  *
- * @param version of freno, null if it runs one that does not say
- * @param clockAhead by how much its clock is ahead of the one who asked, at least; negative if it is behind; null if that is not known
- * @param forced whether it answers as leader because an operator forced it to
+ * @param version the node's freno version; null if the node is too old to report it
+ * @param clockAhead the minimum amount by which the node's clock is ahead of the local clock; negative if it is behind,
+ *     null if unknown
+ * @param forced whether the node acts as leader because of {@code ForceLeadership}
  */
 public record PeerAbout(@Nullable String version, @Nullable Duration clockAhead, boolean forced) {
     public static final PeerAbout UNKNOWN = new PeerAbout(null, null, false);
@@ -19,17 +20,22 @@ public record PeerAbout(@Nullable String version, @Nullable Duration clockAhead,
     private static final String OWN_VERSION = BuildProperties.version();
     private static final Pattern ANSWER = Pattern.compile("([0-9]{1,18}) (true|false) ([!-~]{1,100})");
 
-    /** The answer of a node that is asked over its raft port. */
+    /**
+     * Formats this node's time, forced leadership and version as the reply to an {@code about} query on the raft port.
+     */
     public static String tell(long nowMillis, boolean forced) {
         return nowMillis + " " + forced + " " + OWN_VERSION;
     }
 
-    /** This node itself. */
+    /** Returns the version of the local node, with a clock offset of zero. */
     public static PeerAbout own(boolean forced) {
         return new PeerAbout(OWN_VERSION, Duration.ZERO, forced);
     }
 
-    /** Reads an answer, which is that of a stranger if the node is older, between two instants of the own clock. */
+    /**
+     * Parses a node's reply to an {@code about} query, and derives its clock offset from the local times of the request
+     * and the reply. Returns {@link #UNKNOWN} for a node that is too old to support the query.
+     */
     public static PeerAbout read(String answer, long askedMillis, long answeredMillis) {
         Matcher parts = ANSWER.matcher(answer);
         if (!parts.matches()) {

@@ -4,32 +4,32 @@ import dev.freno.core.store.InstanceKey;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A node and its group, by the answer of its raft port. */
+/** The state of one node, as found by querying its raft port. */
 public sealed interface PeerState {
     /**
-     * It could not be asked, or has no part in this group.
+     * The node could not be queried, or belongs to a different raft group.
      *
-     * @param why short, for people
+     * @param why a short reason for the operator
      */
     record Unreachable(String why) implements PeerState {}
 
     /**
-     * It runs and holds no data of the group: it is new, or waits to be added.
+     * The node is running but has no raft data: it is new, or waits to be added to the group.
      *
-     * @param ready whether it could be added now; a node that is not still looks for its group
+     * @param ready whether the node can be added now; false while it is still searching for its group
      */
     record Empty(boolean ready) implements PeerState {}
 
     /**
-     * It takes part, and holds at least one entry of the group's log.
+     * The node participates in the raft group, and holds at least one log entry.
      *
-     * @param role in lower case: leader, follower or candidate
-     * @param term the newest term it knows of
-     * @param committed the newest entry that it knows to be committed, −1 for none
-     * @param applied the newest entry that it has applied, −1 for none
-     * @param members the members by the newest membership it has, which may not be committed yet
-     * @param settled whether that membership is not just being changed
-     * @param leader the leader that it knows
+     * @param role {@code leader}, {@code follower} or {@code candidate}
+     * @param term the highest raft term known to the node
+     * @param committed the node's commit index, or −1
+     * @param applied the index of the last entry that the node has applied, or −1
+     * @param members the node's latest membership, which may not be committed yet
+     * @param settled false while a membership change is in progress
+     * @param leader the leader known to the node, or null
      */
     record Member(
             String role,
@@ -44,7 +44,7 @@ public sealed interface PeerState {
             members = Set.copyOf(members);
         }
 
-        /** Whether it takes itself for the leader; it may have been replaced meanwhile. */
+        /** Returns whether the node reported itself as raft leader. A newer leader may have been elected since. */
         public boolean leads() {
             return role.equals("leader");
         }

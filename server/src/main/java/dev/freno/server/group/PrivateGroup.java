@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One node that always leads, for a job in the same process. Nobody else can reach it, so that there are no rules. Immutable. */
+/**
+ * The group of a node that is embedded in a single job's process. The node is always the leader, and has no rules
+ * because no client can reach it. Immutable.
+ */
 public final class PrivateGroup implements Group {
     private static final String NAME = "private";
 

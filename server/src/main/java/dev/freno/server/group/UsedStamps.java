@@ -7,16 +7,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The stamps of requests that have changed something, so that none does so twice. A stamp is good once, and for {@link
- * #MAX_AGE}; none is from before this node began, which does not know what was done by then.
+ * Prevents replay of forwarded requests that change state, by remembering their stamps (signing time and nonce). A
+ * stamp is accepted once, and only within {@link #MAX_AGE}. Stamps from before this node's start are rejected, because
+ * an earlier process may have accepted them.
  *
- * <p>Thread-safe: one for all loops of a node.
+ * <p>Thread-safe: all event loops of a node share one instance.
  */
 public final class UsedStamps {
-    /** How old a request may be; clocks of nodes may differ by as much. */
+    /** The maximum age of a signed request, which is also the tolerated clock difference between nodes. */
     public static final Duration MAX_AGE = Duration.ofSeconds(10);
 
-    /** How many are remembered; more in so short a time are refused. */
+    /** The maximum number of remembered request stamps. Further requests are rejected until old stamps expire. */
     static final int MAX = 50_000;
 
     private static final Duration KEPT = MAX_AGE.multipliedBy(2);
@@ -24,25 +25,25 @@ public final class UsedStamps {
     private final Moment since;
     private final Map<String, Long> used = new LinkedHashMap<>();
 
-    /** None is used yet. */
+    /** Creates an empty replay cache, which rejects requests that were signed before {@code now}. */
     public UsedStamps(Moment now) {
         since = now;
     }
 
-    /** What is to be said of a stamp. */
+    /** The result of checking a request's stamp for replay. */
     public enum Verdict {
-        /** It was good, and is used now. */
+        /** The stamp was valid, and is now recorded as used. */
         TAKEN,
-        /** It is from another time. */
+        /** The stamp's time is too far from this node's clock, or is before this node's start. */
         OTHER_TIME,
-        /** It was used before, or too many were. */
+        /** The stamp was used before, or the replay cache is full. */
         USED
     }
 
     public synchronized Verdict use(NodeProofs.Stamp stamp, Moment now) {
         forget(now.nanos());
         boolean isNow = Math.abs(now.epochMillis() - stamp.epochMillis()) <= MAX_AGE.toMillis();
-        // The clock may have been set since the start.
+        // Compute the start time from the monotonic clock, because the wall clock may have been set since.
         if (!isNow || stamp.epochMillis() < now.epochMillisOf(since.nanos())) {
             return Verdict.OTHER_TIME;
         }

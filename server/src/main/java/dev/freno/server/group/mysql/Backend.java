@@ -24,16 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the group's tables are, and how to log in there. A server that refuses the login is left alone for a while by all who ask.
- * Thread-safe.
+ * Opens connections to the MySQL backend, the database that holds the group's lease and rules. After a refused login,
+ * all callers share one backoff period. Thread-safe.
  */
 final class Backend {
-    /** The largest answer that is taken: all the rules that are, with the longest names. */
+    /** The size limit of a query result: enough for the maximum number of rules with the longest names. */
     private static final int MAX_ANSWER_BYTES = 32 << 20;
 
     /**
-     * The session speaks UTC, whatever the server does; refuses what does not fit instead of cutting it; waits for no lock
-     * longer than a deadline; and is ended by the server, with its locks, when nothing is heard of this node for 5 s.
+     * The session settings of each backend connection: UTC, strict mode so that oversized values fail instead of being
+     * truncated, lock waits of at most 1 s, and a {@code wait_timeout} of 5 s so that the server releases the locks of
+     * a dead node.
      */
     private static final String SESSION = "SET SESSION time_zone = '+00:00', sql_mode ="
             + " 'STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION', innodb_lock_wait_timeout = 1, lock_wait_timeout = 1,"
@@ -51,9 +52,9 @@ final class Backend {
     private long waitNanos;
 
     /**
-     * Asks nothing yet.
+     * Validates the backend settings without connecting.
      *
-     * @throws IllegalArgumentException naming the file, if the authorities for TLS cannot be read
+     * @throws IllegalArgumentException if the CA file for TLS is unreadable; the message names the file
      */
     Backend(GroupSettings.MySqlBackend settings, Moments moments) {
         this.address = new InstanceKey(settings.host(), settings.port());
@@ -72,7 +73,7 @@ final class Backend {
         }
     }
 
-    /** Blocks. The limit is for each of the few answers that it takes. */
+    /** Connects and logs in to the backend. Blocks; the timeout applies separately to each round trip. */
     MySqlConnection connect(Duration limit) throws SQLException {
         long beganNanos = begin();
         try {
@@ -96,7 +97,10 @@ final class Backend {
         }
     }
 
-    /** While a refusal holds, it is the answer to all. After that one may try, and the others wait for what it finds. */
+    /**
+     * Starts a connection attempt, or rethrows the last login failure during its backoff period. After that period one
+     * caller may try again, while the others keep getting the last failure.
+     */
     private synchronized long begin() throws SQLException {
         long now = nowNanos();
         if (refusal != null) {
@@ -127,7 +131,10 @@ final class Backend {
         }
     }
 
-    /** A frozen server takes connections, and counts each login that is given up as an error: after a hundred it bars this machine. */
+    /**
+     * Chooses the backoff after a failed connection attempt. Timeouts back off because a frozen MySQL server still
+     * accepts connections, counts each abandoned login as an error, and blocks this host at {@code max_connect_errors}.
+     */
     private static Retry retry(MySqlFailure failure) {
         return switch (failure.kind()) {
             case TIMEOUT -> Retry.SLOWLY;
@@ -137,8 +144,8 @@ final class Backend {
     }
 
     /**
-     * Has the name looked up on another thread, because a name server can take half a minute. Once it has answered, the JVM knows the
-     * address, and the login does not wait for it.
+     * Resolves the backend's host name on another thread with a timeout, because DNS can take half a minute. The JVM
+     * caches the result, so the login does not wait for DNS again.
      */
     private void find(Duration limit) throws IOException {
         FutureTask<InetAddress> asked;
@@ -167,7 +174,7 @@ final class Backend {
         return moments.now().nanos();
     }
 
-    /** Where it is; names no account. */
+    /** Describes the backend by its address, without credentials. */
     @Override
     public String toString() {
         return "MySQL backend at " + address;

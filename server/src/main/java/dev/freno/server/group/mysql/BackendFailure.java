@@ -8,24 +8,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the operator is told of a use of the backend that fails: once, once more when it fails for another reason, and when that is over.
- * Confined to a thread.
+ * Logs the failures of one recurring operation on the MySQL backend: once when they begin, once more if the kind of
+ * cause changes, and once on recovery. Not thread-safe.
  */
 final class BackendFailure {
     private static final Logger LOG = LoggerFactory.getLogger(BackendFailure.class);
 
-    /** No such schema, table or collation; no right to the schema, a table or a column; wrong password or account. */
+    /**
+     * MySQL error codes for a missing schema, table, column or collation, for missing privileges, and for a bad login.
+     */
     private static final Set<Integer> NEEDS_OPERATOR =
             Set.of(1044, 1045, 1049, 1054, 1142, 1143, 1146, 1227, 1273, 1698);
 
-    /** A value that is missing, too long, out of range, no time, or in characters that the column or collation does not know. */
+    /**
+     * MySQL error codes for a value that is missing, too long, out of range, an invalid time, or incompatible with the
+     * column's character set or collation.
+     */
     private static final Set<Integer> DOES_NOT_FIT =
             Set.of(1048, 1264, 1265, 1267, 1271, 1292, 1364, 1366, 1406, 3854, 3988);
 
     private static final int NO_SUCH_TABLE = 1146;
     private static final int DUPLICATE = 1062;
 
-    /** Whether it stays so until somebody changes the schema, the account or its rights. */
+    /** Returns whether the error will persist until an operator changes the schema, the account or its privileges. */
     static boolean needsOperator(SQLException error) {
         return NEEDS_OPERATOR.contains(error.getErrorCode()) || doesNotFit(error);
     }
@@ -42,33 +47,33 @@ final class BackendFailure {
         return error.getErrorCode() == DUPLICATE;
     }
 
-    /** Bounded, and without the account that a refused login names. */
+    /** Returns a short description of the error, without the account name that "Access denied" messages contain. */
     static String reason(SQLException error) {
         return MySqlFailure.of(error).detail();
     }
 
     private final String what;
     private final String meanwhile;
-    /** Its reason is whether an operator has to mend something. */
+    /** Tracks the current outage. A change in whether the error needs an operator counts as a new outage. */
     private final Outage outage = new Outage();
 
     /**
-     * Of one use.
+     * Creates the failure log of one backend operation.
      *
-     * @param what what is done, such as "the lease cannot be held"
-     * @param meanwhile what that means for the node
+     * @param what the failure as it is logged, such as "the lease cannot be held"
+     * @param meanwhile the consequence of the failure for this node, appended to the log message
      */
     BackendFailure(String what, String meanwhile) {
         this.what = what;
         this.meanwhile = meanwhile;
     }
 
-    /** Something that may fail. */
+    /** An operation on the MySQL backend that may fail. */
     interface Attempt {
         void run() throws SQLException;
     }
 
-    /** Tries it, and returns whether it worked. */
+    /** Runs the operation, logs a new failure or a recovery, and returns whether the operation succeeded. */
     boolean tries(Attempt attempt) {
         try {
             attempt.run();

@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Looks at a group by its tables, without taking part in it. For one thread. */
+/** Reads the state of a group from the tables of its MySQL backend, without joining the group. Not thread-safe. */
 public final class BackendInspection {
-    /** For each of the few questions, the first of which a process that has just begun asks slowly. */
+    /** The timeout of each inspection step. It is generous because the first query of a freshly started JVM is slow. */
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private static final int MAX_ROWS = 1000;
@@ -42,9 +42,10 @@ public final class BackendInspection {
     }
 
     /**
-     * Reads what the tables say. Blocks, for a moment in general. What cannot be read is an error of the report.
+     * Reads the leases, nodes and rule counts from the backend, and checks its tables. Blocks. Failed queries are
+     * listed in the report instead of being thrown.
      *
-     * @throws IllegalArgumentException naming the file, if the authorities for TLS cannot be read
+     * @throws IllegalArgumentException if the CA file for TLS is unreadable; the message names the file
      */
     public static BackendReport read(
             GroupSettings.MySqlBackend settings, String domain, String shareDomain, Moments moments) {

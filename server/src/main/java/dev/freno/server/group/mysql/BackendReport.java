@@ -4,12 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group by a MySQL backend, as its tables show it to somebody who takes no part in it.
+ * The state of a group as stored in the tables of its MySQL backend.
  *
- * @param leases of the domain, and of those that share its health, by domain; at most 1000
- * @param services of the same domains, by domain and name; at most 1000
- * @param errors what keeps the group from working
- * @param warnings what it can work with, but not as well
+ * @param leases the leader leases of this domain and of its share domain, sorted by domain; at most 1000
+ * @param services the nodes of those domains, sorted by domain and name; at most 1000
+ * @param errors problems that prevent the group from working
+ * @param warnings problems that only limit some features
  */
 public record BackendReport(
         String backend,
@@ -22,11 +22,11 @@ public record BackendReport(
         List<String> errors,
         List<String> warnings) {
     /**
-     * Who leads a domain.
+     * The leader lease of one domain: a row of {@code service_election}.
      *
-     * @param holder empty where it was released
-     * @param ageSeconds since when, by the backend's clock
-     * @param live whether it has not expired by that clock
+     * @param holder the service id of the leader; empty if the lease was released
+     * @param ageSeconds the time since the last renewal, on the backend's clock
+     * @param live whether the lease is unexpired on the backend's clock
      */
     public record Lease(String domain, String holder, long ageSeconds, boolean live) {
         public boolean leads() {
@@ -35,9 +35,9 @@ public record BackendReport(
     }
 
     /**
-     * A node that has said that it lives.
+     * A node that has written a heartbeat to {@code service_health}.
      *
-     * @param ageSeconds when, before now by the backend's clock
+     * @param ageSeconds the age of the heartbeat, on the backend's clock
      */
     public record Service(String domain, String serviceId, long ageSeconds) {}
 
@@ -48,7 +48,7 @@ public record BackendReport(
         warnings = List.copyOf(warnings);
     }
 
-    /** The lease of the domain, null if there is none that is live. */
+    /** Returns the unexpired leader lease of this report's domain, or null if the domain has no leader. */
     public @Nullable Lease leader() {
         return leases.stream()
                 .filter(lease -> lease.domain().equals(domain) && lease.leads())

@@ -11,25 +11,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands for the lease, and keeps it. Confined to one thread, which does nothing else, but for {@link #view}.
+ * Acquires and renews the leader lease, a row of {@code service_election}. Runs on one dedicated thread; other threads
+ * only read its published state, such as {@link #view}.
  *
- * <p>Why no two nodes claim to lead: a claim ends {@link #CLAIM} after its last proven renewal was <em>sent</em>, by the
- * claimant's own clock. Another node takes the row only if it has seen it without a renewal for {@link LeaseTable#LEASE} by
- * its own clock, counted from an answer that came after that renewal or in the same second of the backend, and in a
- * statement that finds the row as it was seen. So it is late by a second; where the backend's clock jumps, it is late. A
- * row that is released is free at once: its holder had ended its claim. A row that did not exist is held for a whole lease
- * before it is claimed: somebody may have deleted it under a leader.
+ * <p>Two nodes never claim leadership at once. A claim ends {@link #CLAIM} after the last confirmed renewal was
+ * <em>sent</em>, on the holder's own clock. Another node takes the row only after seeing it unchanged for
+ * {@link LeaseTable#LEASE} on its own clock, and only with an UPDATE that matches the row as it was seen. That wait
+ * starts after the renewal, or in the same second of the backend. This leaves a margin of one second, and a jump of the
+ * backend's clock can only delay the takeover. A released row can be taken at once, because its holder has ended its
+ * claim. A newly inserted row is held for a full lease before leadership is claimed, because somebody may have deleted
+ * the row of an active leader.
  *
- * <p>A row in this node's own name says nothing by itself: a process before this one, a frozen one, or one that was given
- * the same name, may have written it. It proves this process's lease only in an answer that comes while the claim from the
- * proof before holds, since nobody can have taken the row by then; or if it is just as this process left it. Otherwise it is
- * as foreign as any other.
+ * <p>A row with this node's name proves nothing by itself: an earlier process, a frozen process, or another process
+ * with the same name may have written it. The row counts as this process's lease only if the response arrives while the
+ * previous claim still holds, or if the row is exactly as this process left it. Otherwise the row is treated like that
+ * of any other node.
  *
- * <p>A statement that is executed later than anybody waits for gives the row to a node that does not claim it: that
- * costs time, and nothing else. None releases what it did not write.
+ * <p>A statement that executes after its timeout can assign the row to a node that does not claim it. That only delays
+ * the next election. No node releases a row that it did not write.
  */
 final class Election {
-    /** For how long after a renewal was sent its node may claim to lead. */
+    /** How long a node may act as leader after it sent a successful lease renewal. */
     static final Duration CLAIM = Duration.ofSeconds(4);
 
     static final Duration RENEWAL = Duration.ofSeconds(1);
@@ -54,18 +56,18 @@ final class Election {
     private long workedNanos = LeaderLease.BEFORE_ALL;
     private volatile boolean isHeadless;
     private volatile boolean isPreparing;
-    /** When the last renewal was sent that an answer has proven. */
+    /** The monotonic time at which the last confirmed lease renewal was sent. */
     private volatile long provenNanos;
-    /** When this process wrote the row last, by the backend. */
+    /** The {@code last_seen_active} value that this process last wrote to the lease row. */
     private String written = UNKNOWN;
 
     private long claimFromNanos;
 
     /**
-     * What this node knows of the lease.
+     * This node's latest observation of the lease row.
      *
-     * @param holder who holds it, null if nobody does
-     * @param freshUntilNanos after that nothing is known
+     * @param holder the service id of the lease holder, or null if there is none
+     * @param freshUntilNanos the monotonic time at which this observation becomes stale
      */
     record View(@Nullable String holder, long freshUntilNanos) {
         static final View NONE = new View(null, -1);
@@ -76,8 +78,10 @@ final class Election {
     }
 
     /**
-     * @param readRules brings this node's rules up to date and tells them, on other threads; gives whether that was
-     *     possible. Needed before each new claim
+     * Creates the election without contacting the backend.
+     *
+     * @param readRules reloads the rules and notifies the listener on other threads, and yields whether that succeeded;
+     *     must succeed before each new claim of leadership
      */
     Election(
             LeaseTable table,
@@ -105,7 +109,10 @@ final class Election {
         return isHeld && !isFailing ? RENEWAL : LOOK;
     }
 
-    /** Renews the lease, or looks who has it and takes it where that is allowed. Blocks for some seconds at most. */
+    /**
+     * Renews the lease if this node holds it; otherwise reads the lease row and takes it if allowed. Blocks for a few
+     * seconds at most.
+     */
     void step() {
         isFailing = !failures.tries(isHeld ? this::renew : this::look);
         long now = now();
@@ -116,7 +123,7 @@ final class Election {
                 && (workedNanos == LeaderLease.BEFORE_ALL || now - workedNanos > LeaseTable.LEASE.toNanos());
     }
 
-    /** Whether the backend has made no node leader since this process began, and cannot now. */
+    /** Returns whether the backend is failing, and this process has not seen any elected leader since its start. */
     boolean isHeadless() {
         return isHeadless;
     }
@@ -124,14 +131,14 @@ final class Election {
     private void renew() throws SQLException {
         long sent = now();
         int epoch = lease.epoch();
-        // Until the last claim ends nobody can have taken the row, so that its name is enough.
+        // While the previous claim holds, no other node can have taken the row, so matching the name is enough.
         boolean isProven = sent - provenNanos < CLAIM.toNanos();
         String renewed = isProven ? table.renew() : table.resume(written);
         if (renewed != null) {
             if (now() - (isProven ? provenNanos : sent) < CLAIM.toNanos()) {
                 proven(sent, epoch, renewed);
             } else {
-                // Such a late answer may tell of what another process wrote meanwhile.
+                // The response came so late that its timestamp may be from another process's write.
                 written = UNKNOWN;
             }
             return;
@@ -192,7 +199,7 @@ final class Election {
         if (lease.isValidAt(now())) {
             lease.confirm(epoch, sent + CLAIM.toNanos());
         } else if (!isPreparing && sent >= claimFromNanos) {
-            // Since the row was taken, or while this node did not claim it, others may have changed the rules.
+            // Reload the rules before claiming leadership, because another leader may have changed them.
             isPreparing = true;
             var _ = readRules.get().whenComplete((isRead, bug) -> {
                 isPreparing = false;
@@ -203,7 +210,10 @@ final class Election {
         }
     }
 
-    /** Stands no more; releases the row where it is this node's. The claim must have ended. Returns whether that worked. */
+    /**
+     * Stops competing for the lease, and releases the lease row if this node holds it. The caller must have ended this
+     * node's claim to leadership. Returns false if the release failed.
+     */
     boolean withdraw() {
         isStanding = false;
         try {
@@ -223,8 +233,8 @@ final class Election {
     }
 
     /**
-     * Notices that another process holds the lease under this node's name: while this one does not hold it, somebody renews it.
-     * One write may be a statement of its own that came late, several are not. Says so once each time. Confined to the loop.
+     * Logs an error when another process renews the lease under this node's name. One unexpected write may be a delayed
+     * statement of this process, so it takes three. Logs once per episode. Confined to the election thread.
      */
     static final class NamesakeLog {
         private static final Logger LOG = LoggerFactory.getLogger(NamesakeLog.class);
@@ -238,9 +248,9 @@ final class Election {
         }
 
         /**
-         * Takes in a row that was read while this process does not hold it.
+         * Records a lease row that was read while this process does not hold the lease.
          *
-         * @param anew whether it was written since it was read before
+         * @param anew whether the row has changed since the previous read
          */
         void saw(LeaseRow row, boolean anew) {
             if (!row.holder().equals(self.serviceId())) {
@@ -256,9 +266,11 @@ final class Election {
     }
 
     /**
-     * What this node has seen of a lease that another holds, and when it may take it: when it was released, or is expired by
-     * the backend's clock <em>and</em> has not been renewed for as long by this node's own. So a backend whose clock jumps, or
-     * is replaced by one with another clock, makes no second leader. Confined to the loop; instants are monotonic nanoseconds.
+     * Decides when this node may take over another node's lease: when the lease was released, or when it has expired on
+     * the backend's clock <em>and</em> has been unchanged for a full lease on this node's clock. A jump of the
+     * backend's clock, or a failover to a server with another clock, therefore cannot create a second leader.
+     *
+     * <p>Confined to the election thread. Times are monotonic nanoseconds.
      */
     static final class Observation {
         private final long patienceNanos;
@@ -270,10 +282,10 @@ final class Election {
         }
 
         /**
-         * Notes a row.
+         * Records the lease row that was just read.
          *
-         * @param nowNanos after the answer came
-         * @return whether it was written since it was seen before
+         * @param nowNanos a time after the query returned
+         * @return whether the row has changed since the previous read
          */
         boolean saw(LeaseRow row, long nowNanos) {
             boolean first = seen == null;
@@ -289,7 +301,7 @@ final class Election {
             return seen != null && (seen.isReleased() || (seen.expired() && nowNanos - sinceNanos >= patienceNanos));
         }
 
-        /** What was seen before a time of holding the lease says nothing about the time after. */
+        /** Discards the observed lease row, which is obsolete once this node has held the lease itself. */
         void forget() {
             seen = null;
         }

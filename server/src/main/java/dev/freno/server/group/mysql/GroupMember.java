@@ -4,14 +4,14 @@ import dev.freno.core.store.InstanceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as the backend's tables name it.
+ * The identity of a node in the tables of the MySQL backend.
  *
- * @param serviceId its name, {@code host:port} of its HTTP; no two nodes may have the same
- * @param domain the group: its nodes elect one leader
- * @param shareDomain the groups that respect each other's health, empty for none
+ * @param serviceId the node's unique name: the {@code host:port} of its HTTP server
+ * @param domain the name of the node's group; each domain elects one leader
+ * @param shareDomain the name shared by domains that respect each other's store health; empty for none
  */
 public record GroupMember(String serviceId, String domain, String shareDomain) {
-    /** Where a node of this name serves HTTP, null where the name does not say. */
+    /** Parses a service id as the node's HTTP address. Returns null if the id is not of the form {@code host:port}. */
     static @Nullable InstanceKey addressOf(String serviceId) {
         int colon = serviceId.lastIndexOf(':');
         try {

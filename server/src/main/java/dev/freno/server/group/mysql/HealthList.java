@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says in {@code service_health} that this node lives, and reads who else does, and who leads the domains that share their
- * health. Confined to one thread, but for {@link #services} and {@link #members}. Nothing depends on it but what status tells.
+ * Writes this node's heartbeat to {@code service_health}, and reads the other nodes' heartbeats and the leaders of the
+ * share domain. Confined to one thread, except for {@link #services} and {@link #members}. Leader election and the
+ * rules do not depend on these lists.
  */
 final class HealthList {
     static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -30,7 +31,7 @@ final class HealthList {
                     + " share_domain = values(share_domain), last_seen_active = values(last_seen_active)";
     private static final String FRESH = " last_seen_active >= now() - interval 5 second";
 
-    /** Who stops in order leaves the table at once; who died stays in sight for an hour. */
+    /** Selects the nodes seen in the last hour. A crashed node stays listed that long; a clean stop deletes its row. */
     private static final String SEEN = "select convert(service_id using utf8mb4)," + FRESH
             + ", timestampdiff(second, last_seen_active, now()) from service_health"
             + " where domain = ? and last_seen_active >= now() - interval 1 hour"
@@ -50,10 +51,10 @@ final class HealthList {
     private boolean hasLeft;
 
     /**
-     * A node of the domain.
+     * One node of this domain, as listed in {@code service_health}.
      *
-     * @param isHealthy null while the backend cannot be asked
-     * @param sinceSeen how long ago it was, by the backend's clock; null while that cannot be asked
+     * @param isHealthy whether its heartbeat is recent; null while the backend is unreachable
+     * @param sinceSeen the age of its heartbeat on the backend's clock; null while the backend is unreachable
      */
     private record Service(
             String id,
@@ -72,12 +73,12 @@ final class HealthList {
                 "Status shows none; nothing else depends on it");
     }
 
-    /** As last heard; none while the backend cannot be asked. */
+    /** Returns the healthy nodes and related leaders from the last poll; empty while the backend is unreachable. */
     DomainServices services() {
         return services;
     }
 
-    /** The nodes of this domain: those that have lately been seen, this one, and the one that leads. */
+    /** Returns the nodes of this domain: all nodes with a heartbeat in the last hour, this node, and the leader. */
     List<Member> members(@Nullable String leader) {
         Map<String, Service> all = new TreeMap<>();
         all.put(self.serviceId(), Service.unknown(self.serviceId()));
@@ -100,7 +101,7 @@ final class HealthList {
                 isSelf ? null : service.sinceSeen());
     }
 
-    /** Says that this node lives, and reads who else does. Blocks for some seconds at most. */
+    /** Writes this node's heartbeat and reads those of the other nodes. Blocks for a few seconds at most. */
     void step() {
         if (hasLeft) {
             return;
@@ -153,7 +154,7 @@ final class HealthList {
         }
     }
 
-    /** Those who follow the documentation of the original have no such table. */
+    /** Logs once that {@code service_health} is missing. The original freno's documentation omits that table. */
     private List<Service> missing() {
         if (!isMissingSaid) {
             isMissingSaid = true;
@@ -163,7 +164,7 @@ final class HealthList {
         return List.of();
     }
 
-    /** So that nobody waits for this node any more. */
+    /** Deletes this node's row from {@code service_health}, so that a stopping leader does not wait for this node. */
     void leave() {
         hasLeft = true;
         try {

@@ -3,14 +3,14 @@ package dev.freno.server.group.mysql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease as the backend shows it.
+ * A row of {@code service_election}: the leader lease of one domain.
  *
- * @param holder the service that wrote it last, empty where it was released
- * @param written when, as the backend writes it; only ever compared for being the same
- * @param expired whether that is longer ago than a lease by the backend's clock, or lies as far ahead of it
+ * @param holder the service id of the last writer; empty if the lease was released
+ * @param written {@code last_seen_active} as text; only compared for equality
+ * @param expired whether {@code last_seen_active} is more than one lease before or after the backend's clock
  */
 record LeaseRow(String holder, String written, boolean expired) {
-    /** Only a node that has ended its own claim writes this. */
+    /** Returns whether the last leader released the lease, which it does only after it has stopped acting as leader. */
     boolean isReleased() {
         return holder.isEmpty() && expired;
     }

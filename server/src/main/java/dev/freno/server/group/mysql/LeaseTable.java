@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row of {@code service_election} of this node's domain. Blocks. Each change is one statement that
- * changes nothing unless the row is as it has to be, so that one which is executed late does no harm.
+ * Reads and writes the lease row of this node's domain in {@code service_election}. All methods block. Each change is
+ * one conditional statement, so a statement that executes late does no harm.
  *
- * <p>Times are the backend's, in whole seconds on both sides of each comparison: a lease of 5 s written at 10.99 is
- * stored as 10, and expired when {@code now()}, cut in the same way, is 16.
+ * <p>Times come from the backend's clock, truncated to whole seconds: a 5 s lease written at 10.99 is stored as 10, and
+ * has expired when {@code now()} returns 16.
  */
 record LeaseTable(Link link, GroupMember self) {
     static final Duration LEASE = Duration.ofSeconds(5);
@@ -22,7 +22,7 @@ record LeaseTable(Link link, GroupMember self) {
     static final String EXPIRED =
             "(last_seen_active < now() - interval 5 second" + " or last_seen_active > now() + interval 5 second)";
 
-    /** Names are compared letter by letter, whatever the collation of the column. */
+    /** The SQL condition that matches the lease holder's name exactly, regardless of the column's collation. */
     private static final String HELD_BY = "convert(service_id using utf8mb4) collate utf8mb4_bin = ?";
 
     private static final String READ = "select convert(domain using utf8mb4), convert(service_id using utf8mb4),"
@@ -45,7 +45,7 @@ record LeaseTable(Link link, GroupMember self) {
     private static final String HOLDER =
             "select convert(service_id using utf8mb4) from service_election" + " where domain = ? for update";
 
-    /** Null where there is no row. */
+    /** Reads the lease row of this node's domain; null if the row does not exist. */
     @Nullable LeaseRow read() throws SQLException {
         List<LeaseRow> rows = link.run(open -> Sql.rows(open, READ, this::leaseRow, self.domain()));
         return rows.isEmpty() ? null : rows.getFirst();
@@ -59,7 +59,7 @@ record LeaseTable(Link link, GroupMember self) {
         return new LeaseRow(row.getString(2), row.getString(3), row.getInt(4) != 0);
     }
 
-    /** Where there is no row yet; null if another node was faster. */
+    /** Inserts the missing lease row. Returns the stored timestamp, or null if another node inserted the row first. */
     @Nullable String insert() throws SQLException {
         try {
             return write(INSERT, self.domain(), self.shareDomain(), self.serviceId());
@@ -71,31 +71,38 @@ record LeaseTable(Link link, GroupMember self) {
         }
     }
 
-    /** Where the row is still as it was seen, and expired. */
+    /**
+     * Takes over the lease if its row is expired and unchanged since it was read. Returns the new timestamp, or null.
+     */
     @Nullable String take(LeaseRow seen) throws SQLException {
         return write(TAKE, self.serviceId(), self.shareDomain(), self.domain(), seen.holder(), seen.written());
     }
 
-    /** Where the row bears this node's name, whichever process of that name wrote it last. */
+    /**
+     * Renews the lease if its row has this node's name, whichever process wrote it. Returns the new timestamp, or null.
+     */
     @Nullable String renew() throws SQLException {
         return write(RENEW, self.shareDomain(), self.domain(), self.serviceId());
     }
 
-    /** Where the row bears this node's name, and was written when this process wrote it last. */
+    /**
+     * Renews the lease only if its row is exactly as this process last wrote it. Returns the new timestamp, or null.
+     */
     @Nullable String resume(String written) throws SQLException {
         return write(RESUME, self.shareDomain(), self.domain(), self.serviceId(), written);
     }
 
     /**
-     * Lets any node take the row at once, where it is as this process left it. Only after this node's claim has ended.
+     * Releases the lease so that another node can take it at once, provided the row is as this process left it. Call
+     * this only after this node has stopped acting as leader.
      *
-     * @param written when this process wrote it last
+     * @param written the {@code last_seen_active} value that this process last wrote
      */
     void release(String written) throws SQLException {
         link.run(open -> Sql.run(open, RELEASE, self.domain(), self.serviceId(), written));
     }
 
-    /** When the row was written, by the backend; null if it was not. */
+    /** Runs a statement on the lease row, and returns the stored {@code last_seen_active}; null if no row matched. */
     private @Nullable String write(String sql, Object... values) throws SQLException {
         List<String> written = link.run(open -> Sql.run(open, sql, values) == 1
                 ? Sql.rows(open, WRITTEN, row -> row.getString(1), self.domain(), self.serviceId())
@@ -103,14 +110,18 @@ record LeaseTable(Link link, GroupMember self) {
         return written.isEmpty() ? null : written.getFirst();
     }
 
-    /** Whether this server has the row with this node's lease of now. A server that the group has left has an older one. */
+    /**
+     * Returns whether the connected server has an unexpired lease of this node. After a failover of the backend, the
+     * old primary has only an outdated lease row.
+     */
     static boolean isHeld(Connection open, GroupMember self) throws SQLException {
         return !Sql.rows(open, HELD, row -> row.getInt(1), self.domain(), self.serviceId())
                 .isEmpty();
     }
 
     /**
-     * Within a transaction: whether the row is this node's. If so, no other node can take it before the transaction ends.
+     * Locks the lease row with {@code SELECT ... FOR UPDATE}, and returns whether this node holds the lease. If so, no
+     * other node can take the lease before the transaction ends.
      */
     static boolean isHeldAndLocked(Connection transaction, GroupMember self) throws SQLException {
         return Sql.rows(transaction, HOLDER, row -> row.getString(1), self.domain())

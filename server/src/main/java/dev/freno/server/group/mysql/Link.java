@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to the backend, made when it is needed. For one thread, but for {@link #close}.
+ * One lazily opened connection to the MySQL backend. Confined to one thread, except for {@link #close}.
  *
- * <p>When work fails or takes too long, the connection is reset, and with it ends a transaction that was open; the next piece of work
- * connects anew.
+ * <p>After a failure or timeout the connection is aborted, which rolls back any open transaction. The next operation
+ * reconnects.
  */
 final class Link {
-    /** What has answered so lately is not asked whether it is there: commands come one after another. */
+    /** A connection that was used this recently is not validated again, which saves a ping between commands. */
     private static final long LATELY_NANOS = Duration.ofMillis(400).toNanos();
 
     private final Backend backend;
@@ -25,28 +25,31 @@ final class Link {
     private volatile @Nullable MySqlConnection connection;
     private volatile boolean isClosed;
 
-    /** Statements that belong together. */
+    /** A sequence of SQL statements that run on one connection, under one timeout. */
     interface Work<T> {
         T run(Connection open) throws SQLException;
     }
 
     /**
-     * A link without a connection.
+     * Creates the backend connection without opening it yet.
      *
-     * @param limit for each piece of work, and before it for a connect, and for each answer to the login
+     * @param limit the timeout of each operation, and separately of connecting and of each round trip of the login
      */
     Link(Backend backend, Duration limit) {
         this.backend = backend;
         this.limit = limit;
     }
 
-    /** Does a piece of work. Blocks, within the limits. What fails by a bug fails here, too, as the server's failures do. */
+    /**
+     * Runs SQL statements under the timeout, connecting first if necessary. Blocks. A runtime exception of the
+     * statements is rethrown as {@link SQLException}, like a server error.
+     */
     <T> T run(Work<T> work) throws SQLException {
         if (isClosed) {
             throw new SQLException("the group is closed");
         }
         MySqlConnection open = connected();
-        // The driver's deadline is for each answer, this one for all of them.
+        // The driver's timeout applies to each round trip; this timeout covers the whole operation.
         CompletableFuture<Void> end = new CompletableFuture<Void>().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
         var _ = end.exceptionally(late -> {
             open.abort();
@@ -68,7 +71,7 @@ final class Link {
         }
     }
 
-    /** A connection that answers: the server may have ended the one that was, or may be another one by now. */
+    /** Returns a working connection, and reconnects if the server has closed the previous connection or has failed. */
     private MySqlConnection connected() throws SQLException {
         MySqlConnection open = connection;
         if (open == null
@@ -92,7 +95,7 @@ final class Link {
         }
     }
 
-    /** Work that is under way fails now, and no more begins. Any thread. */
+    /** Aborts the running operation and rejects all later operations. May be called from any thread. */
     void close() {
         isClosed = true;
         drop();

@@ -27,15 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group that meets in a MySQL backend: a lease row says who leads, and tables hold the rules.
+ * A group coordinated through a MySQL backend: a lease row determines the leader, and tables hold the rules.
  *
- * <p>Thread-safe. The listener and the results come on one thread of the group, in order. A backend that cannot be reached
- * does not keep a node from starting: it follows, with the rules of which it has a copy on its disk, and tries again for as long as it
- * lives.
+ * <p>Thread-safe. Listener calls and command results are delivered in order on one thread. A node starts even if the
+ * backend is unreachable: it runs as a follower with the copy of the rules on its disk, and keeps retrying.
  *
- * <p>Only the leader takes commands. {@link CommandResult.Committed} means that the row is in the backend, and that the rule is
- * in force on this node; other nodes know it within seconds. A forced node answers as leader while the backend cannot
- * elect one; it takes no commands then.
+ * <p>Only the leader accepts commands. {@link CommandResult.Committed} means that the row is committed in the backend
+ * and the rule is in force on this node; other nodes read it within seconds. With {@code ForceLeadership}, a node acts
+ * as leader while the backend cannot elect one, but accepts no commands.
  */
 public final class MySqlGroup implements Group {
     private static final Logger LOG = LoggerFactory.getLogger(MySqlGroup.class);
@@ -60,7 +59,7 @@ public final class MySqlGroup implements Group {
     private final Worker healthThread;
     private final Worker events;
 
-    /** Writes the copy of the rules, for a disk may hang. */
+    /** Writes the local copy of the rules. It is a separate thread so that a hanging disk blocks nothing else. */
     private final Worker copyThread;
 
     private final RulesCopy copy;
@@ -99,10 +98,11 @@ public final class MySqlGroup implements Group {
     }
 
     /**
-     * Takes part in the group, from the first moment at which the backend can be asked. Does not wait for it.
+     * Starts this node's group membership in the background, without waiting for the backend to be reachable.
      *
-     * @param stateDirectory for a copy of the rules, by which a forced node answers after a restart; null for none
-     * @throws GroupStartException if the authorities for TLS cannot be read
+     * @param stateDirectory the directory for a local copy of the rules, which a forced leader uses after a restart;
+     *     null to keep no copy
+     * @throws GroupStartException if the CA file for TLS is unreadable
      */
     public static MySqlGroup open(
             GroupSettings.MySqlBackend settings,
@@ -143,7 +143,7 @@ public final class MySqlGroup implements Group {
         }
     }
 
-    /** Done when all listeners know the rules of now. */
+    /** Reloads the rules from the backend. The future completes after the listener has received any changes. */
     private CompletableFuture<Boolean> readRules() {
         return CompletableFuture.supplyAsync(book::readAsHolder, rulesThread)
                 .thenApplyAsync(Function.identity(), events);
@@ -219,13 +219,15 @@ public final class MySqlGroup implements Group {
         return health.members(status().leader());
     }
 
-    /** The row may still be this node's when its claim has ended. */
+    /**
+     * Returns the leader's name, or null. If the lease row names this node but its claim has expired, there is none.
+     */
     private @Nullable String leader(Election.View view, boolean healthy, boolean proven) {
         String holder = healthy ? view.holder() : null;
         return self.serviceId().equals(holder) && !proven ? null : holder;
     }
 
-    /** The other nodes look every half second; where none is known to live, nobody is waited for. */
+    /** Releases the lease and waits for another node, polling twice a second, to take it. A lone node does not wait. */
     @Override
     public void handOver() {
         if (isForced() || closed.get() || !handedOver.compareAndSet(false, true)) {
@@ -252,7 +254,7 @@ public final class MySqlGroup implements Group {
         return !isAlone && !closed.get() && (leader == null || leader.equals(self.serviceId()));
     }
 
-    /** Leaves the group. Commands under way end as unknown where they may have been committed. */
+    /** Leaves the group. A command in flight that may have been committed ends with an unknown outcome. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -272,7 +274,7 @@ public final class MySqlGroup implements Group {
         }
     }
 
-    /** Ends what this node does in the group without a word to the others, as when its process is killed. */
+    /** Stops this node's connections and threads without releasing the lease, as if the process had been killed. */
     void stop() {
         List.of(leaseLink, rulesLink, healthLink).forEach(Link::close);
         List.of(leaseThread, rulesThread, healthThread, copyThread).forEach(thread -> thread.close(Duration.ZERO));

@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who set a rule, from where and why, in a table beside those of the original, which stay as they are. {@link RuleTable}
- * reads it with the rules: a row counts for as long as its rule was set in the same second, since others write rules
- * without it. Where it is missing or denied, rules are kept without. Confined to a thread.
+ * Maintains the table {@code rule_origins}: who set each rule, from which address, and why. It is separate so that the
+ * original freno's tables stay unchanged. {@link RuleTable} joins it by name and by the second in which the rule was
+ * set, because other programs overwrite rules without updating their origin. If the table is missing or access is
+ * denied, rules are stored without origins. Not thread-safe.
  */
 final class OriginTable {
     static final String NAME = "rule_origins";
@@ -35,10 +36,10 @@ final class OriginTable {
 
     private boolean isMissingSaid;
 
-    /** A rule that was set in that second. */
+    /** Identifies one version of a rule: its table, its name, and the epoch second in which it was set. */
     record Key(String table, String name, long atSeconds) {}
 
-    /** Writes the origin of a rule, and gives the rule as it will be read: without, where it cannot be kept. */
+    /** Stores who set a rule and why. Returns the rule as stored: without that origin if the table is unusable. */
     Rule write(Connection transaction, RuleTable table, Rule rule) throws SQLException {
         RuleOrigin origin = rule.origin();
         try {
@@ -57,12 +58,12 @@ final class OriginTable {
         }
     }
 
-    /** What can be done without this table. */
+    /** A fallback that works without the table {@code rule_origins}. */
     interface Otherwise<T> {
         T run() throws SQLException;
     }
 
-    /** Does it if this may be the table that an operator has to see to, and says so. */
+    /** Runs the fallback and logs one warning if the error is a schema or privilege problem; otherwise rethrows it. */
     <T> T without(SQLException error, Otherwise<T> otherwise) throws SQLException {
         if (!BackendFailure.needsOperator(error)) {
             throw error;
@@ -79,12 +80,13 @@ final class OriginTable {
         return done;
     }
 
-    /** Removes rows whose rule is gone, or was set again by others; some at a time. */
+    /** Deletes up to 1000 rows of {@code rule_origins} whose rule was removed, or overwritten by another program. */
     void purge(Connection open) throws SQLException {
         List<Key> old = Sql.rows(open, OLD, row -> new Key(row.getString(1), row.getString(2), row.getLong(3)));
         Set<Key> needed = new HashSet<>();
         for (RuleTable table : RuleTable.values()) {
-            if (old.stream().anyMatch(key -> key.table().equals(table.table))) { // else the table may be missing
+            // Query only the rule tables that have origins, because the others may not exist.
+            if (old.stream().anyMatch(key -> key.table().equals(table.table))) {
                 needed.addAll(table.keys(open));
             }
         }

@@ -24,26 +24,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rules as this node knows them, and their one writer on it: what it reads from the backend, and the commands that it carries out
- * there, one after another in the order in which they come. All on one thread, so that what was read never replaces what was written
- * later; but {@link #rules} and {@link #submit} are thread-safe and do not block.
+ * Holds this node's copy of the rules: reloads them from the MySQL backend, and executes commands there in order of
+ * arrival. Both happen on one thread, so an older read never overwrites a newer write. {@link #rules} and
+ * {@link #submit} are thread-safe and do not block.
  *
- * <p>A command is one transaction: its row is locked and read, written, and read back, since a table may not keep what it
- * is given; then the lease row is locked and must be this node's. So nothing is committed once another node has taken the
- * lease, and a new leader, which reads the rules after it has taken it, reads all that was acknowledged. Until the commit
- * is sent nothing has changed, whatever fails; from then on, a failure leaves the outcome unknown.
+ * <p>Each command is one transaction. The rule's row is locked, written, and read back, because the table may not store
+ * the value exactly. Then the lease row is locked and must name this node. So nothing commits after another node has
+ * taken the lease, and a new leader reads every acknowledged rule. A failure before COMMIT is sent changes nothing; a
+ * later failure leaves the outcome unknown.
  */
 final class RuleBook {
-    /** How often the rules are read anew: others may have written them. */
+    /** How often the rules are reloaded from the backend, to pick up changes by other nodes. */
     static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** The most commands under way at a time. */
+    /** The maximum number of commands that are queued or running at one time. */
     static final int MAX_IN_FLIGHT = 1000;
 
-    /** A command that has had no turn by then is not begun. */
+    /** A command that has waited this long in the queue is rejected as busy instead of being started. */
     static final Duration LIMIT = Duration.ofSeconds(3);
 
-    /** Longer names are refused before they are sent; columns may hold less. */
+    /** The longest rule name that is sent to the backend. The columns may have a lower limit. */
     static final int MAX_NAME = 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(RuleBook.class);
@@ -65,7 +65,11 @@ final class RuleBook {
     private boolean isCommitting;
     private boolean isUncertain;
 
-    /** @param events for whoever waits for results, and may block this one */
+    /**
+     * Creates an empty set of rules without contacting the backend.
+     *
+     * @param events delivers command results and rule changes, so that slow callbacks do not block {@code thread}
+     */
     RuleBook(
             Link link,
             GroupMember self,
@@ -90,24 +94,24 @@ final class RuleBook {
         return rules;
     }
 
-    /** Whether the rules were read from the backend, or are those of an earlier process. */
+    /** Returns whether any rules have been loaded, from the backend or from the copy on disk. */
     boolean isKnown() {
         return isKnown;
     }
 
-    /** Begins with the rules of an earlier process. */
+    /** Initializes the rules from the copy that an earlier process saved on disk. */
     void restore(Rules before) {
         publish(before);
     }
 
-    /** Reads all rules, and tells them if they are others. Returns whether that was possible. */
+    /** Reloads all rules, and notifies the listener if they have changed. Returns false if the reload failed. */
     boolean read() {
         return read(leads());
     }
 
     /**
-     * The same for a node that has the lease, or has just got it: the rules have to come from the server that granted it. When the
-     * backend's name leads to another server, open connections stay with the old one.
+     * Reloads all rules for the lease holder, and verifies that they come from the server that granted the lease. This
+     * matters after a DNS failover of the backend, because open connections stay with the old server.
      */
     boolean readAsHolder() {
         return read(true);
@@ -146,7 +150,7 @@ final class RuleBook {
         return rules;
     }
 
-    /** None where their table cannot be used: it came later than the others. */
+    /** Reads the exemptions. Returns none if {@code exempt_apps} is unusable, because older schemas lack that table. */
     private List<Optional<Rule>> exemptions(Connection open, long nowMillis) throws SQLException {
         try {
             return RuleTable.EXEMPTIONS.readAll(open, origins, nowMillis);
@@ -162,13 +166,13 @@ final class RuleBook {
         }
     }
 
-    /** For those who want to exempt an app, or may want to. */
+    /** Returns the message that explains why apps cannot be exempted, and how to create the missing table. */
     private static String noExemptions(SQLException error) {
         return "no app can be exempt: the backend's table " + RuleTable.EXEMPTIONS.table + " cannot be used ("
                 + BackendFailure.reason(error) + "); run `freno schema`, which prints it, and create it";
     }
 
-    /** The rules from now on; tells them if they are others. */
+    /** Replaces this node's rules, and notifies the listener if they have changed. */
     private void publish(Rules latest) {
         if (!latest.equals(rules)) {
             rules = latest;
@@ -177,7 +181,7 @@ final class RuleBook {
         isKnown = true;
     }
 
-    /** Removes rows that are of no use any more; what fails is tried again the next time. */
+    /** Deletes expired rules and orphaned origins from the backend. After a failure, the next purge tries again. */
     void purge() {
         long now = moments.now().epochMillis();
         try {
@@ -197,7 +201,7 @@ final class RuleBook {
         purgeOptional(() -> RuleTable.EXEMPTIONS.purge(open, nowMillis));
     }
 
-    /** Skips a table that cannot be used: it came later than the others. */
+    /** Purges a table that older schemas lack, and ignores errors about a missing table or privilege. */
     private static void purgeOptional(BackendFailure.Attempt purge) throws SQLException {
         try {
             purge.run();
@@ -214,7 +218,7 @@ final class RuleBook {
         }
         RuleTable table = RuleTable.of(command);
         if (table == null) {
-            // Rows that have ended are removed by themselves, and have no effect before that.
+            // DropExpired needs no statement: expired rows have no effect, and the periodic purge deletes them.
             return CompletableFuture.completedFuture(new CommandResult.Committed());
         }
         String flaw = flaw(command);
@@ -235,7 +239,7 @@ final class RuleBook {
         return lease.isValidAt(moments.now().nanos());
     }
 
-    /** Why a command cannot be a row at all; null if it can. */
+    /** Returns the reason why a command cannot be stored as a row of the backend, or null if it can. */
     static @Nullable String flaw(RuleCommand command) {
         String name = key(command);
         if (name.length() > MAX_NAME) {
@@ -250,7 +254,7 @@ final class RuleBook {
                 : null;
     }
 
-    /** The name of a command's row. */
+    /** Returns the primary key of the row that a command changes: {@code app}, {@code app/store} or the host. */
     private static String key(RuleCommand command) {
         return switch (command) {
             case RuleCommand.OfApp app -> {
@@ -287,7 +291,7 @@ final class RuleBook {
 
     private CommandResult transaction(Connection open, RuleCommand command, RuleTable table) throws SQLException {
         if (isUncertain) {
-            // The rules may be others than this node knows.
+            // The outcome of an earlier COMMIT is unknown, so this node's copy of the rules may be out of date.
             readAll(open);
             isUncertain = false;
         }
@@ -310,7 +314,7 @@ final class RuleBook {
                 : new CommandResult.Unknown("leadership ended while it was under way");
     }
 
-    /** Writes the row of a command, and gives the rules with what the table keeps of it. */
+    /** Writes the row of a command, and returns the resulting rules as the table stored them, or a refusal. */
     private Rules.Change write(Connection open, RuleCommand command, RuleTable table) throws SQLException {
         String key = key(command);
         Rule found;
@@ -346,7 +350,7 @@ final class RuleBook {
         return rules.with(origins.write(open, table, after));
     }
 
-    /** What a command makes of the rule in its row, where there is one: the rule as it has to be there, null for none. */
+    /** Applies a command to the rule in its row, if any. Returns the rule to store, or null if no rule remains. */
     static @Nullable Rule after(@Nullable Rule before, RuleCommand command) {
         Rules row = before == null ? Rules.NONE : Rules.of(List.of(before));
         return row.apply(command).rules().all().stream()

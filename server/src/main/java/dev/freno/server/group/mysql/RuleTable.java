@@ -17,9 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of rules. Instants go in and out as seconds since 1970, so that neither time zones nor the backend's clock touch them. The
- * columns hold no more of an instant, and all nodes have to have the same, the leader among them: so each rule that is written is
- * {@linkplain #whole rounded} first.
+ * The three backend tables that hold rules. Times are written and read as epoch seconds, so time zones and the
+ * backend's clock do not affect them. The columns hold whole seconds, and the leader must see the same rule as all
+ * other nodes, so each rule is {@linkplain #whole rounded} before it is written.
  */
 enum RuleTable {
     THROTTLES("throttled_apps", "app_name", "throttled_at", Rules.MAX_THROTTLES),
@@ -29,12 +29,13 @@ enum RuleTable {
     private static final long SECOND = 1000;
     private static final int MAX_DELETED = 10_000;
 
-    /** The end of a rule that somebody has ended; no rule is that old. */
+    /** The {@code expires_at} value that marks a rule as removed by a command. No real rule expires that early. */
     private static final String ENDED_BY_COMMAND = "'1970-01-01 00:00:01'";
 
     /**
-     * The original leaves {@code expires_at} out for a throttle without an end, so the column's default means just that. On servers with
-     * {@code explicit_defaults_for_timestamp = OFF} it is not NULL but the date 0000-00-00, whose unix_timestamp() is 0.
+     * The {@code expires_at} value of a permanent throttle: the column's default, because the original freno omits the
+     * column. With {@code explicit_defaults_for_timestamp = OFF}, that default is not NULL but 0000-00-00, whose
+     * {@code unix_timestamp()} is 0.
      */
     private static final String NO_END = "default(expires_at)";
 
@@ -45,7 +46,9 @@ enum RuleTable {
                     + " cast(coalesce(unix_timestamp(r.{at}), 0) * 1000 as signed), ";
     private static final String PLAIN = COLUMNS + "null, null, null from {table} r";
 
-    /** Names are compared in the collation of the table of origins, whatever that of the original's is. */
+    /**
+     * Selects rules joined with {@code rule_origins}. Names must match exactly, whatever the rule table's collation.
+     */
     private static final String WITH_ORIGINS = COLUMNS + "o.set_by, o.set_from, o.reason from {table} r left join "
             + OriginTable.NAME
             + " o on o.rule_table = '{table}' and o.rule_name = convert(r.{name} using utf8mb4) collate utf8mb4_bin"
@@ -55,7 +58,7 @@ enum RuleTable {
     private final String name;
     private final String at;
 
-    /** How many rules are kept. */
+    /** The maximum number of rules that are loaded from this table. */
     final int bound;
 
     RuleTable(String table, String name, String at, int bound) {
@@ -65,7 +68,7 @@ enum RuleTable {
         this.bound = bound;
     }
 
-    /** Where a command has its one row; null for one that is about none. */
+    /** Returns the table that a command changes, or null for {@code DropExpired}, which changes no single row. */
     static @Nullable RuleTable of(RuleCommand command) {
         return switch (command) {
             case RuleCommand.ThrottleApp _, RuleCommand.UnthrottleApp _ -> THROTTLES;
@@ -92,8 +95,8 @@ enum RuleTable {
     }
 
     /**
-     * All rows that have not ended by this instant, with their origins; at most one more than the bound. Those that are no rules are
-     * empty.
+     * Reads all unexpired rules with their origins, at most {@link #bound} + 1 so that the caller can detect an
+     * overflow. A row that is not a valid rule yields an empty Optional.
      */
     List<Optional<Rule>> readAll(Connection open, OriginTable origins, long nowMillis) throws SQLException {
         String where = " where {end} is null or r.expires_at > from_unixtime(?) order by r.{name} limit " + (bound + 1);
@@ -106,8 +109,8 @@ enum RuleTable {
     }
 
     /**
-     * The rule of a name, locked, without its origin; one of another spelling where the collation takes both for the same; null if
-     * there is none.
+     * Locks and reads the rule with the given name, without its origin; null if there is none. With a case-insensitive
+     * collation, the returned rule's name may be spelled differently.
      */
     @Nullable Rule readOne(Connection transaction, String key) throws SQLException {
         return Sql.rows(transaction, sql(PLAIN + " where r.{name} = ? for update"), this::read, key).stream()
@@ -116,7 +119,7 @@ enum RuleTable {
                 .orElse(null);
     }
 
-    /** What is no ratio, as other programs write it, refuses everything. */
+    /** Converts a row to a rule. A NULL or out-of-range ratio, written by another program, throttles the app fully. */
     private Optional<Rule> read(ResultSet row) throws SQLException {
         Long until = row.getObject(2, Long.class);
         Double ratio = row.getObject(3, Double.class);
@@ -127,9 +130,12 @@ enum RuleTable {
                 new RuleOrigin(row.getString(5), row.getString(6), row.getLong(4), row.getString(7)));
     }
 
-    /** Other programs write rows that are no rules: without an app, or for ever where that cannot be. */
+    /**
+     * Builds a rule from a row's values. Returns empty for invalid rows that other programs may write, such as a
+     * throttle without an app or an exemption without an expiry.
+     */
     Optional<Rule> rule(String key, double ratio, Expiry expiry, RuleOrigin origin) {
-        int slash = key.indexOf('/'); // an app's name holds none
+        int slash = key.indexOf('/'); // App names never contain a slash.
         String app = slash < 0 ? key : key.substring(0, slash);
         String store = slash < 0 ? null : key.substring(slash + 1);
         boolean isRule =
@@ -145,7 +151,7 @@ enum RuleTable {
                 switch (this) {
                     case THROTTLES -> {
                         Scope scope = Scope.parse(store);
-                        double share = scope.alert() == null ? ratio + 0.0 : 1; // no negative zero
+                        double share = scope.alert() == null ? ratio + 0.0 : 1; // Adding 0.0 turns -0.0 into 0.0.
                         yield new Throttle(app, scope.store(), scope.alert(), share, expiry, origin);
                     }
                     case HOSTS -> new SkippedHost(key, expiry, origin);
@@ -153,12 +159,12 @@ enum RuleTable {
                 });
     }
 
-    /** Writes a rule in whole seconds. */
+    /** Inserts or replaces the row of a rule, with its times in whole seconds. */
     void write(Connection transaction, Rule rule) throws SQLException {
         String until = rule.expiry().isPermanent()
                 ? NO_END
                 : "from_unixtime(" + rule.expiry().epochMillis() / SECOND + ")";
-        // A name that the collation takes for another one's replaces it; whoever writes has seen that it has ended.
+        // This also replaces a row whose name is equal only by collation. The caller has checked that it expired.
         String update = " on duplicate key update {name} = values({name}), {at} = values({at}),"
                 + " expires_at = values(expires_at)";
         if (rule instanceof Throttle throttle) {
@@ -177,7 +183,10 @@ enum RuleTable {
         }
     }
 
-    /** Ends the rule of a name. The row stays for a while, because nodes of the original learn only from rows that are there. */
+    /**
+     * Removes a rule by setting its expiry to 1970. The row stays for a while, because nodes of the original freno do
+     * not notice deleted rows.
+     */
     void end(Connection transaction, String key) throws SQLException {
         Sql.run(
                 transaction,
@@ -186,8 +195,9 @@ enum RuleTable {
     }
 
     /**
-     * Removes rows that somebody ended a minute ago, and those whose time was over a day ago, by the clocks of the backend and of this
-     * node: one that is wrong for a while ends no rule for good. Of all that are over, as many are kept as rules can be in force.
+     * Deletes rules that a command removed over a minute ago, and rules that expired over a day ago on both the
+     * backend's and this node's clock, so that one wrong clock cannot delete an active rule. If more than
+     * {@link #bound} expired rows remain, the oldest are deleted too.
      */
     void purge(Connection open, long nowMillis) throws SQLException {
         Sql.run(
@@ -213,7 +223,9 @@ enum RuleTable {
                 .getFirst();
     }
 
-    /** The names of all rules and the second in which each was set, even if they are over. */
+    /**
+     * Returns the name and creation second of every rule in this table that no command has removed, even if expired.
+     */
     List<OriginTable.Key> keys(Connection open) throws SQLException {
         return Sql.rows(
                 open,
@@ -226,7 +238,7 @@ enum RuleTable {
         return Math.floorDiv(rule.origin().atMillis(), SECOND);
     }
 
-    /** In whole seconds, as the columns hold it. A rule may end late, and never early. */
+    /** Rounds a rule's times to whole seconds, as the columns store them. The expiry is rounded up, never down. */
     static Rule whole(Rule rule) {
         RuleOrigin origin = rule.origin();
         long until = rule.expiry().epochMillis();
@@ -236,7 +248,9 @@ enum RuleTable {
                 new RuleOrigin(origin.who(), origin.from(), atSeconds(rule) * SECOND, origin.reason()));
     }
 
-    /** As the table of the original has it: of its origin only the instant. */
+    /**
+     * Returns the rule as the original freno's tables store it: with its creation time, but without who set it and why.
+     */
     static Rule plain(Rule rule) {
         return with(rule, rule.expiry(), RuleOrigin.at(rule.origin().atMillis()));
     }
@@ -244,7 +258,8 @@ enum RuleTable {
     private static Rule with(Rule rule, Expiry expiry, RuleOrigin origin) {
         return switch (rule) {
             case Throttle t ->
-                new Throttle(t.app(), t.store(), t.alert(), t.ratio() + 0.0, expiry, origin); // no negative zero
+                // Adding 0.0 turns a ratio of -0.0 into 0.0.
+                new Throttle(t.app(), t.store(), t.alert(), t.ratio() + 0.0, expiry, origin);
             case Exemption e -> new Exemption(e.app(), e.store(), expiry, origin);
             case SkippedHost h -> new SkippedHost(h.host(), expiry, origin);
         };

@@ -4,11 +4,11 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * The tables of a MySQL backend, for the operator to create. Those of the original work, too; these keep names apart that
- * differ in case or accents only, and hold the longest of them.
+ * The CREATE TABLE statements of the MySQL backend, for the operator to run. The original freno's tables also work, but
+ * these tables hold longer names, and distinguish names that differ only in case or accents.
  */
 public final class Schema {
-    /** Compares names letter by letter, on MySQL and on MariaDB. */
+    /** A binary collation that exists on both MySQL and MariaDB, so that names are compared exactly. */
     public static final String DEFAULT_COLLATION = "utf8mb4_bin";
 
     private static final Pattern COLLATION = Pattern.compile("([a-z0-9]+)(_[a-z0-9_]+)?");
@@ -79,10 +79,10 @@ public final class Schema {
     private Schema() {}
 
     /**
-     * The statements that create what is missing, with comments.
+     * Returns the commented {@code CREATE TABLE IF NOT EXISTS} statements of all backend tables.
      *
-     * @param collation of the names, such as {@link #DEFAULT_COLLATION}
-     * @throws IllegalArgumentException if that is not the name of a collation
+     * @param collation the collation of the name columns, such as {@link #DEFAULT_COLLATION}
+     * @throws IllegalArgumentException if {@code collation} is not a well-formed collation name
      */
     public static String sql(String collation) {
         String name = collation.toLowerCase(Locale.ROOT);

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Statements with values for their question marks, in one call each. */
+/** JDBC helpers that prepare, bind and execute a statement in one call. */
 final class Sql {
     private Sql() {}
 
-    /** Makes a value of the row that the answer stands at. */
+    /** Maps the current row of a result set to a value. */
     interface Reader<T> {
         T read(ResultSet row) throws SQLException;
     }
@@ -29,7 +29,7 @@ final class Sql {
         }
     }
 
-    /** Returns how many rows matched, also where nothing changed in them. */
+    /** Executes an INSERT, UPDATE or other statement, and returns the number of matched rows, changed or not. */
     static int run(Connection open, String sql, @Nullable Object... values) throws SQLException {
         try (PreparedStatement statement = prepare(open, sql, values)) {
             return statement.executeUpdate();

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Whether a table is as the group needs it. Reads, and tries statements that change nothing.
+ * Checks the definition and privileges of one backend table, without changing any rows.
  *
- * @param name the one column that holds names
- * @param length how long they may be
+ * @param name the column that holds the name of a node, app, host or rule
+ * @param length the number of characters that this column should hold
  */
 record TableCheck(String table, String name, int length) {
     static final List<TableCheck> ALL = List.of(
@@ -28,14 +28,14 @@ record TableCheck(String table, String name, int length) {
                     + " from information_schema.tables t join information_schema.columns c using (table_schema, table_name)"
                     + " where t.table_schema = database() and t.table_name = ?";
 
-    /** Without it the group works, but for a list, the reasons of rules, or exemptions. */
+    /** Returns whether the group cannot work without this table. The node list, origins and exemptions are optional. */
     boolean isNeeded() {
         return !table.equals("service_health")
                 && !table.equals(OriginTable.NAME)
                 && !table.equals(RuleTable.EXEMPTIONS.table);
     }
 
-    /** Fails with what the account may not do. */
+    /** Tests the SELECT, INSERT, UPDATE and DELETE privileges without changing rows, and throws if one is missing. */
     void attempt(Connection open) throws SQLException {
         Sql.rows(open, "select 1 from " + table + " limit 1", row -> 1);
         Sql.run(open, "insert into %1$s select * from %1$s where 1 = 0".formatted(table));
@@ -43,7 +43,7 @@ record TableCheck(String table, String name, int length) {
         Sql.run(open, "delete from %s where 1 = 0".formatted(table));
     }
 
-    /** What works less well than with the tables of {@code freno schema}. */
+    /** Returns warnings about harmful differences between this table and its definition in {@code freno schema}. */
     List<String> remarks(Connection open) throws SQLException {
         return Sql.rows(open, COLUMNS, this::remarks, table).stream()
                 .flatMap(List::stream)

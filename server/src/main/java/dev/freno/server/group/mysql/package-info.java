@@ -1,12 +1,16 @@
 /**
- * A group that meets in a MySQL backend, in the tables of the original. {@link
- * dev.freno.server.group.mysql.MySqlGroup} is the way in.
+ * Leader election and rule storage in a MySQL backend, compatible with the original freno's tables.
+ * {@link dev.freno.server.group.mysql.MySqlGroup} is the entry point.
  *
- * <p>All of it is plain blocking code on five threads. {@code Election} holds the lease, a row that is renewed every second, and its
- * thread waits for nothing else. {@code RuleBook} reads the rules that others wrote and carries out commands, as the one writer of the
- * rules on this node. {@code HealthList} says that this node lives, and who else
- * does. Each of the three has a connection of its own ({@code Link}), so that a table that hangs stops nothing else. The fourth runs
- * listeners and completes the results of commands, and the fifth keeps a copy of the rules on this node's disk. What they know is published as immutable values.
+ * <p>For example, the leader sets {@code service_election.last_seen_active = now()} every second. If the leader
+ * crashes, another node sees the row unchanged for 5 s, writes its own {@code service_id} with an UPDATE that matches
+ * the old values, reloads the rules, and becomes the leader.
+ *
+ * <p>The package uses blocking code on five threads. {@code Election} acquires and renews the lease. {@code RuleBook}
+ * reloads the rules and executes commands. {@code HealthList} writes and reads heartbeats. Each of these three has its
+ * own connection ({@code Link}), so a locked table does not block the other two. The fourth thread calls listeners and
+ * completes command results, and the fifth saves a copy of the rules on disk. Shared state is published as immutable
+ * values.
  */
 @NullMarked
 package dev.freno.server.group.mysql;

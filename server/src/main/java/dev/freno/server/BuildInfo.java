@@ -4,9 +4,9 @@ import dev.freno.server.config.BuildProperties;
 import java.util.Properties;
 
 /**
- * Which build this is.
+ * The version and git commit of this build of freno.
  *
- * @param commit the full id of the commit it was built from, {@code unknown} outside of a checkout
+ * @param commit the full commit id; {@code unknown} if freno was built outside a git checkout
  */
 public record BuildInfo(String version, String commit) {
     public static BuildInfo read() {

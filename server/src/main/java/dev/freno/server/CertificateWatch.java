@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that a certificate of the node expires, before others do. Open connections outlive a certificate, so nothing
- * else shows it in time.
+ * Warns before one of the node's TLS certificates expires. Open connections outlive their certificate, so an expiry
+ * would otherwise go unnoticed until the next handshake.
  *
  * <p>Thread-safe.
  */
 public final class CertificateWatch {
-    static final Duration LOOK_EVERY = Duration.ofHours(1);
+    static final Duration CHECK_INTERVAL = Duration.ofHours(1);
 
     private static final Duration BEFORE_EXPIRY = Duration.ofDays(14);
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
@@ -38,19 +38,22 @@ public final class CertificateWatch {
         this.clock = clock;
     }
 
-    /** As of the last look: sentences without a full stop. */
+    /** Returns the expiry warnings from the last check of the certificates, as sentences without a full stop. */
     List<String> warnings() {
         return warnings;
     }
 
-    /** Reads the files; logs what was not known before. */
-    void look() {
+    /** Reads the certificate files, and logs each expiry warning that is new. */
+    void checkExpiry() {
         List<String> found = of(config, clock.get());
         found.stream().filter(warning -> !warnings.contains(warning)).forEach(LOG::warn);
         warnings = found;
     }
 
-    /** What there is to say of the certificates in a configuration: sentences without a full stop. */
+    /**
+     * Returns a warning, without a full stop, for each configured certificate that has expired or expires within 14
+     * days.
+     */
     public static List<String> of(NodeConfig config, Instant now) {
         List<String> found = new ArrayList<>();
         WebTls web = config.web().tls();
@@ -69,7 +72,7 @@ public final class CertificateWatch {
         }
     }
 
-    /** That a certificate expires soon, or has; null if it does not. */
+    /** Returns a warning if the certificate has expired or expires within 14 days; otherwise null. */
     static @Nullable String expiry(Path certificate, Instant now, String consequence) {
         try {
             Instant end = PemFiles.expiry(certificate);

@@ -26,16 +26,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a node follow its configuration: it is read anew when somebody asks for that, and when its files, or those that it names,
- * have changed. With any error in it nothing changes. What can follow does; other keys that differ are named in a warning.
+ * Reloads the node's configuration on request, and when a configuration file or a file that it names has changed. A
+ * configuration with any error is rejected as a whole. Changed keys that need a restart are listed in a warning.
  *
- * <p>Thread-safe. All the work happens on a thread of its own.
+ * <p>Thread-safe. All work runs on a dedicated thread.
  */
 public final class ConfigReload implements AutoCloseable {
-    /** How often the files are looked at. One that has changed is read once it has stayed the same for as long. */
-    public static final Duration LOOK = Duration.ofSeconds(2);
+    /**
+     * How often the configuration files are polled. A changed file is reloaded once it is stable for one such interval.
+     */
+    public static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
-    /** How many errors and warnings of one reading go to the log, each. */
+    /** The maximum number of errors, and of warnings, that one reload writes to the log. */
     static final int MAX_LINES = 50;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConfigReload.class);
@@ -48,16 +50,16 @@ public final class ConfigReload implements AutoCloseable {
     private final NodeConfig started;
     private final Worker worker;
     private NodeConfig applied;
-    private Map<Path, FileStamp> seen = Map.of();
+    private Map<Path, FileStamp> polledStamps = Map.of();
     private Map<Path, FileStamp> read = Map.of();
     private List<Path> present;
     private volatile ConfigStatus status;
 
     /**
-     * Where the configuration comes from.
+     * The configuration files to watch, and the function that loads them.
      *
-     * @param paths its files, be they there or not
-     * @param reader reads them; may block
+     * @param paths the files, including those that do not exist
+     * @param reader loads the configuration; may block
      */
     public record Files(List<Path> paths, Supplier<ConfigResult> reader) {
         public Files {
@@ -66,10 +68,10 @@ public final class ConfigReload implements AutoCloseable {
     }
 
     /**
-     * Does nothing before {@link #start}.
+     * Creates a reloader, which does not poll the files before {@link #start}.
      *
-     * @param started what the node was started with
-     * @param node goes by another configuration; throws an IllegalArgumentException, and changes nothing, if it cannot
+     * @param started the configuration that the node was started with
+     * @param node applies a new configuration to the node, or throws an IllegalArgumentException and changes nothing
      */
     public ConfigReload(
             NodeConfig started,
@@ -87,42 +89,46 @@ public final class ConfigReload implements AutoCloseable {
         this.moments = moments;
         this.worker = new Worker("freno-config", moments);
         this.status = ConfigStatus.started(files.paths());
-        this.present = present();
+        this.present = findExistingFiles();
     }
 
-    /** Files that may be missing when a node starts. Without one that it has read, it would lose its stores and logins. */
-    private List<Path> present() {
+    /**
+     * Returns the configuration files that exist now. A file may be missing at startup, but reloading after a file has
+     * vanished would drop that file's stores and logins.
+     */
+    private List<Path> findExistingFiles() {
         return files.paths().stream().filter(file -> file.toFile().exists()).toList();
     }
 
-    /** Whether the node runs what the files say, as far as they have been read. */
+    /** Reports whether the running configuration matches the files, as of the last reload. */
     public ConfigStatus status() {
         return status;
     }
 
-    /** Looks at the files from now on; once. */
+    /** Starts polling the configuration files. Call this method once. */
     public void start() {
-        worker.repeatAfter(LOOK, this::look);
+        worker.repeatAfter(POLL_INTERVAL, this::pollFiles);
     }
 
-    /** Reads the configuration soon, whether or not it has changed. */
+    /** Schedules an immediate reload of the configuration, even if no file has changed. */
     public void now() {
         worker.executeAfter(Duration.ZERO, () -> reload(true));
     }
 
     /**
-     * Reads what has changed, unless it is being written. With an error in it, all is read again and again: what is missing may be
-     * a file that was not known before.
+     * Reloads changed files once they are no longer being written. After a rejected reload, every poll reloads, because
+     * the fix may be to create a file that is not watched yet.
      */
-    void look() {
-        Map<Path, FileStamp> before = seen;
-        seen = stamps();
-        if (seen.equals(before) && !(seen.equals(read) && status.refused().isEmpty())) {
+    void pollFiles() {
+        Map<Path, FileStamp> before = polledStamps;
+        polledStamps = readFileStamps();
+        if (polledStamps.equals(before)
+                && !(polledStamps.equals(read) && status.refused().isEmpty())) {
             reload(false);
         }
     }
 
-    private Map<Path, FileStamp> stamps() {
+    private Map<Path, FileStamp> readFileStamps() {
         Stream<Path> named = applied.stores().stream()
                 .flatMap(store -> Stream.concat(store.kind().files().stream(), store.source().files().stream()))
                 .distinct();
@@ -132,28 +138,35 @@ public final class ConfigReload implements AutoCloseable {
                 .toList());
     }
 
-    /** Says nothing where nobody has asked for it and nothing is different. */
-    private void reload(boolean asked) {
-        read = stamps();
+    /** Reloads the configuration. Logs nothing if the reload was not requested and the configuration is unchanged. */
+    private void reload(boolean isRequested) {
+        read = readFileStamps();
         long now = moments.now().epochMillis();
         List<String> missing = present.stream()
                 .filter(file -> !file.toFile().exists())
                 .map(file ->
                         file + ": no such file, but it was there. If it is gone on purpose, run freno config reload")
                 .toList();
-        if (!missing.isEmpty() && (!asked || missing.size() == present.size())) {
-            refuse(missing, now, asked);
+        if (!missing.isEmpty() && (!isRequested || missing.size() == present.size())) {
+            refuse(missing, now, isRequested);
             return;
         }
         switch (files.reader().get()) {
             case ConfigResult.Invalid invalid ->
-                refuse(invalid.problems().stream().map(ConfigReload::told).toList(), now, asked);
+                refuse(
+                        invalid.problems().stream()
+                                .map(ConfigReload::describeProblem)
+                                .toList(),
+                        now,
+                        isRequested);
             case ConfigResult.Loaded loaded
             when dropsStoreByMistake(loaded) ->
-                refuse(loaded.ignoredSettings().stream().map(Problem::toString).toList(), now, asked);
+                refuse(loaded.ignoredSettings().stream().map(Problem::toString).toList(), now, isRequested);
             case ConfigResult.Loaded loaded -> {
-                if (asked || !status.refused().isEmpty() || !loaded.config().equals(applied)) {
-                    apply(loaded, now, asked);
+                if (isRequested
+                        || !status.refused().isEmpty()
+                        || !loaded.config().equals(applied)) {
+                    apply(loaded, now, isRequested);
                 } else {
                     status = status.read(now, List.of(), status.afterRestart());
                 }
@@ -174,18 +187,18 @@ public final class ConfigReload implements AutoCloseable {
                         .anyMatch(store -> !latest.contains(store.spec().key()));
     }
 
-    /** Who has just written a variable into a file for the service expects the running node to know it. */
-    private static String told(Problem problem) {
+    /** Formats a problem for the log, and explains that a running node cannot see a newly set environment variable. */
+    private static String describeProblem(Problem problem) {
         return problem
                 + (problem.lacksVariable()
                         ? " in the running node: a new one needs a restart, systemctl restart freno"
                         : "");
     }
 
-    private void refuse(List<String> found, long now, boolean asked) {
-        boolean isKnown = found.equals(status.refused());
+    private void refuse(List<String> found, long now, boolean isRequested) {
+        boolean isAlreadyReported = found.equals(status.refused());
         status = status.read(now, found, status.afterRestart());
-        if (isKnown && !asked) {
+        if (isAlreadyReported && !isRequested) {
             return;
         }
         results.add(Reload.REFUSED, 1);
@@ -193,18 +206,18 @@ public final class ConfigReload implements AutoCloseable {
         found.stream().limit(MAX_LINES).forEach(problem -> LOG.error("configuration: {}", problem));
     }
 
-    private void apply(ConfigResult.Loaded loaded, long now, boolean asked) {
+    private void apply(ConfigResult.Loaded loaded, long now, boolean isRequested) {
         NodeConfig latest = loaded.config();
         Event.ConfigurationReloaded changes;
         try {
             changes = node.apply(latest);
         } catch (IllegalArgumentException e) {
-            refuse(List.of(String.valueOf(e.getMessage())), now, asked);
+            refuse(List.of(String.valueOf(e.getMessage())), now, isRequested);
             return;
         }
         Event.AccessChanged access = AccessControl.changes(applied.access(), latest.access());
         applied = latest;
-        present = present();
+        present = findExistingFiles();
         loaded.warnings().stream().limit(MAX_LINES).forEach(warning -> LOG.warn("configuration: {}", warning));
         List<String> later = latest.waitingForRestart(started);
         status = status.read(now, List.of(), later);

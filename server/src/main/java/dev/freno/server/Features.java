@@ -14,7 +14,10 @@ import dev.freno.server.features.webhooks.WebhooksType;
 import dev.freno.server.features.writers.WritersType;
 import java.util.List;
 
-/** What a node does besides answering checks. Each line can go, with the package that it names: all else works without it. */
+/**
+ * Lists all features of a node besides answering checks. Each can be removed with its package, and the rest still
+ * works.
+ */
 public final class Features {
     public static final List<FeatureType> ALL = List.of(
             new MetricsType(),
@@ -27,7 +30,7 @@ public final class Features {
             new ShareDomainType(),
             new LiveType());
 
-    /** All that can be configured besides the core. */
+    /** All kinds of stores and all features, for the configuration loader to read their keys. */
     public static final Plugins PLUGINS = new Plugins(StoreKinds.ALL, List.<FeatureKeys>copyOf(ALL));
 
     private Features() {}

@@ -6,7 +6,9 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says in the log that leadership is forced here, at the start and again and again: it is an emergency, and easily forgotten. */
+/**
+ * Logs a warning every minute while {@code ForceLeadership} is set, because this emergency switch is easily forgotten.
+ */
 final class ForcedLeadership {
     static final Duration INTERVAL = Duration.ofMinutes(1);
 
@@ -14,7 +16,7 @@ final class ForcedLeadership {
 
     private ForcedLeadership() {}
 
-    /** Warns now and in this interval, until Vert.x is closed, where leadership is forced; else does nothing. */
+    /** If leadership is forced, logs a warning now and then at this interval, until Vert.x is closed. */
     static void warn(GroupSettings group, Vertx vertx, Duration interval) {
         if (group.forceLeadership()) {
             warn();

@@ -52,7 +52,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A freno node: all its parts, put together in one place, to be read from top to bottom.
+ * A freno node. This class creates and connects all its components, in the order in which they start.
  *
  * <p>Thread-safe. {@link #start} and {@link #close} block.
  */
@@ -63,7 +63,10 @@ public final class FrenoServer implements AutoCloseable {
 
     private static final Duration STEP_LIMIT = Duration.ofSeconds(4);
 
-    /** Binding needs no time, but an event loop that is free, which on an overloaded machine takes some. */
+    /**
+     * The timeout for binding the HTTP port. Binding needs a free event loop, which is slow to get on an overloaded
+     * machine.
+     */
     private static final Duration LISTEN_LIMIT = Duration.ofSeconds(60);
 
     private final StopOrder toStop = new StopOrder();
@@ -75,18 +78,18 @@ public final class FrenoServer implements AutoCloseable {
     private FrenoServer() {}
 
     /**
-     * Starts a node. When this returns it answers HTTP; checks are answered with 200 as soon as it leads and its stores
-     * have been read, which takes a fraction of a second more.
+     * Starts a node, which serves HTTP when this method returns. Checks can return 200 once a leader is elected and the
+     * stores have been probed, which takes a fraction of a second more.
      *
-     * @param onFatal told, at most once and on a thread of the node, why the node cannot go on; the process should then
-     *     close it and end with an error
-     * @throws StartException if it cannot start; nothing is left running
+     * @param onFatal called at most once, on a thread of the node, with the reason why the node cannot continue; the
+     *     process should then close the node and exit with an error
+     * @throws StartException if the node cannot start; nothing is left running
      */
     public static FrenoServer start(NodeConfig config, Consumer<String> onFatal) throws StartException {
         return start(config, onFatal, Dormancy.DEFAULT, new SystemMoments());
     }
 
-    /** With other limits for stores that no client asks about, and with a clock that a test can move. */
+    /** Starts a node for a test, with custom dormancy timeouts and a clock that the test can advance. */
     static FrenoServer start(NodeConfig config, Consumer<String> onFatal, Dormancy dormancy, Moments moments)
             throws StartException {
         FrenoServer server = new FrenoServer();
@@ -104,10 +107,10 @@ public final class FrenoServer implements AutoCloseable {
 
     private void assemble(NodeConfig config, Consumer<String> onFatal, Dormancy dormancy, Moments moments)
             throws GroupStartException, StartException {
-        forgetAddressesSoon();
+        shortenDnsCaching();
         int cores = Runtime.getRuntime().availableProcessors();
         int checkLoops = HttpApi.defaultLoops(cores);
-        Vertx vertx = network(checkLoops + 1, moments, toStop);
+        Vertx vertx = createVertx(checkLoops + 1, moments, toStop);
         ForcedLeadership.warn(config.group(), vertx, ForcedLeadership.INTERVAL);
         // Events go to the log and to the features, which stop last.
         String name = NodeAddresses.name(config);
@@ -117,7 +120,7 @@ public final class FrenoServer implements AutoCloseable {
         Group group = toStop.add("group", openGroup(config, groupToStores, moments, onFatal));
         rules = group::rules;
 
-        // The stores, their hosts, and who asks them.
+        // Create the stores, their host discovery and their probes.
         Dormancy dormant = dormancy.sharingHealth(sharesHealth(config));
         dormant.warn(config);
         NodeCore core = NodeCore.assemble(
@@ -134,7 +137,7 @@ public final class FrenoServer implements AutoCloseable {
         Counters counters = core.counters();
         RunningStores running = core.running();
 
-        // HTTP answers from all of that, and features add what they know.
+        // Create the HTTP API on top of the stores, and let the features add their routes and metrics.
         AccessControl access = toStop.add("logins", new AccessControl(config.access(), moments));
         CertificateWatch certificates = new CertificateWatch(
                 config, () -> Instant.ofEpochMilli(moments.now().epochMillis()));
@@ -161,7 +164,7 @@ public final class FrenoServer implements AutoCloseable {
         features.addRoutes(http.routes());
         events.listen(features);
 
-        // Everything is there: it begins to work.
+        // All components are connected, so start them.
         try {
             running.start(config.stores());
         } catch (IllegalArgumentException e) {
@@ -174,7 +177,7 @@ public final class FrenoServer implements AutoCloseable {
                         events::tick, EVENTS_TICK.toMillis(), EVENTS_TICK.toMillis(), TimeUnit.MILLISECONDS);
         var _ = core.background()
                 .scheduleWithFixedDelay(
-                        certificates::look, 0, CertificateWatch.LOOK_EVERY.toMinutes(), TimeUnit.MINUTES);
+                        certificates::checkExpiry, 0, CertificateWatch.CHECK_INTERVAL.toMinutes(), TimeUnit.MINUTES);
         reload = files -> new ConfigReload(
                 config,
                 files,
@@ -190,7 +193,7 @@ public final class FrenoServer implements AutoCloseable {
         toStop.add("HTTP", () -> await(http.close(), STEP_LIMIT));
         toStop.add("work of features", features::stop);
         port = listen(http, config.listenPort(), checkLoops);
-        letInLocally(config, access);
+        writeLocalAccess(config, access);
         toStop.add("leadership", group::handOver);
         counters.start();
         LOG.info("serving {} stores on port {}", config.stores().size(), port);
@@ -201,11 +204,11 @@ public final class FrenoServer implements AutoCloseable {
     }
 
     /**
-     * A node of the group that comes back under another address must be found there. The JDK keeps addresses for 30
-     * seconds, and so does gRPC, which reads the same name as a system property. What an operator has set stays. A name
-     * that was unknown is one that is about to be known, such as that of a pod.
+     * Shortens DNS caching, so that a group member that restarts with a new IP address is found quickly. The JDK caches
+     * addresses for 30 seconds, and so does gRPC, which reads the same setting as a system property. Failed look-ups
+     * expire sooner too, because a new pod's name resolves after a moment. Values that an operator has set are kept.
      */
-    static void forgetAddressesSoon() {
+    static void shortenDnsCaching() {
         String ttl = "networkaddress.cache.ttl";
         if (Security.getProperty(ttl) == null) {
             Security.setProperty(ttl, "2");
@@ -219,7 +222,9 @@ public final class FrenoServer implements AutoCloseable {
         }
     }
 
-    /** Has the node follow the files of its configuration from now on, until it is closed; once. */
+    /**
+     * Starts reloading the configuration whenever its files change, until the node is closed. Call this method once.
+     */
     public synchronized ConfigReload follow(ConfigReload.Files files) {
         if (reload == null) {
             throw new IllegalStateException("not started");
@@ -231,14 +236,15 @@ public final class FrenoServer implements AutoCloseable {
     }
 
     private ConfigStatus configuration() {
-        ConfigReload known = following;
-        return known == null ? ConfigStatus.started(List.of()) : known.status();
+        ConfigReload reloader = following;
+        return reloader == null ? ConfigStatus.started(List.of()) : reloader.status();
     }
 
     /**
-     * An improvement only: without it commands on this machine need the configured port, and a login where others do.
+     * Writes the node's URL and a read-only token to the state directory, for commands on this machine. A failure is
+     * not fatal: local commands then need the configured port and a login, like remote clients.
      */
-    private void letInLocally(NodeConfig config, AccessControl access) {
+    private void writeLocalAccess(NodeConfig config, AccessControl access) {
         Path directory = config.stateDirectory();
         if (directory == null) {
             return;
@@ -252,7 +258,7 @@ public final class FrenoServer implements AutoCloseable {
         }
     }
 
-    /** The rules that are in force on this node. */
+    /** Returns the throttles, exemptions and skipped hosts that are in force on this node. */
     public Rules rules() {
         return rules.get();
     }
@@ -262,9 +268,9 @@ public final class FrenoServer implements AutoCloseable {
     }
 
     /**
-     * Stops the node: it hands leadership over, accepts no more requests, finishes those in flight, leaves the group
-     * and closes its files and connections. Takes a second or two, and no part of it is waited for longer than four
-     * seconds. Idempotent.
+     * Stops the node: hands leadership over, stops accepting requests, finishes those in flight, leaves the group, and
+     * closes files and connections. Takes a second or two, and waits at most four seconds for each component.
+     * Idempotent.
      */
     @Override
     public synchronized void close() {
@@ -290,12 +296,12 @@ public final class FrenoServer implements AutoCloseable {
         };
     }
 
-    static Vertx network(int loops, Moments moments, StopOrder toStop) {
-        // The JVM's resolver, which raft uses, and Vert.x' own must agree on what a name means.
+    static Vertx createVertx(int loops, Moments moments, StopOrder toStop) {
+        // Raft uses the JVM's DNS resolver, and Vert.x has its own. Both must read the same hosts file.
         String hostsFile = System.getProperty("jdk.net.hosts.file");
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(loops)
-                // Nothing is read from the class path, so no directory for copies of it is made in the system's /tmp.
+                // Vert.x reads nothing from the class path, so keep it from creating a cache directory in /tmp.
                 .setFileSystemOptions(new FileSystemOptions()
                         .setClassPathResolvingEnabled(false)
                         .setFileCachingEnabled(false))
@@ -339,7 +345,7 @@ public final class FrenoServer implements AutoCloseable {
                 .join();
     }
 
-    /** A node cannot start. Nothing of it is left running. The message is for the operator and says what to do. */
+    /** Thrown if a node cannot start; no component is left running. The message tells the operator what to do. */
     public static final class StartException extends Exception {
         public StartException(String message) {
             super(message);
@@ -350,7 +356,7 @@ public final class FrenoServer implements AutoCloseable {
         }
     }
 
-    /** The machine's clocks: the only place in the daemon that reads them. Thread-safe. */
+    /** The system's monotonic clock and wall clock. No other class of the server reads them directly. Thread-safe. */
     public static final class SystemMoments implements Moments {
         private final long startNanos = System.nanoTime();
 

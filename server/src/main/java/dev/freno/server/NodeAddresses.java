@@ -9,11 +9,11 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
-/** Under which names and addresses the other nodes of the group know this one. */
+/** Derives the name and the addresses by which the other nodes of the group identify and reach this node. */
 final class NodeAddresses {
     private NodeAddresses() {}
 
-    /** What {@code /hostname} says. */
+    /** Returns the machine's host name, as served at {@code /hostname}. */
     static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
@@ -30,7 +30,7 @@ final class NodeAddresses {
         };
     }
 
-    /** Where the other nodes of a raft group reach this node's HTTP, null where nobody can say. */
+    /** Returns the HTTP address that this node advertises to its raft group, or null if the port is not known yet. */
     static @Nullable InstanceKey http(NodeConfig config, GroupSettings.Raft raft) throws GroupStartException {
         if (config.httpAdvertise() != null || config.listenPort() == 0) {
             return config.httpAdvertise();
@@ -44,9 +44,9 @@ final class NodeAddresses {
     }
 
     /**
-     * This node in a MySQL backend.
+     * Returns this node's identity in a MySQL backend.
      *
-     * @throws GroupStartException where its name would be that of other nodes, too: two of one name would both lead
+     * @throws GroupStartException if the node has no unique name; two nodes with the same name would both become leader
      */
     static GroupMember member(NodeConfig config) throws GroupStartException {
         return new GroupMember(

@@ -25,12 +25,13 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * What answers checks: the stores, what names their hosts, and who asks these. A node adds HTTP, a group and features.
+ * The components that answer checks: the stores, their host discovery and their probes. A full node adds HTTP, a group
+ * and features.
  *
- * @param checker decides checks by what the stores have published last
- * @param running the stores; none before {@link RunningStores#start}
- * @param inventory their hosts; asks nobody before {@link Inventory#start}
- * @param background for short work that a check must not wait for
+ * @param checker decides checks from the latest state that the stores have published
+ * @param running the stores; empty before {@link RunningStores#start}
+ * @param inventory discovers the stores' hosts; idle before {@link Inventory#start}
+ * @param background runs short tasks that a check must not wait for
  */
 record NodeCore(
         Stores stores,
@@ -39,17 +40,17 @@ record NodeCore(
         RunningStores running,
         Inventory inventory,
         ScheduledExecutorService background) {
-    /** Each thread's own random numbers, as one generator that all threads may use. */
-    private static final RandomGenerator CHANCE =
+    /** A random generator that all threads may share, because it delegates to {@link ThreadLocalRandom}. */
+    private static final RandomGenerator RANDOM =
             () -> ThreadLocalRandom.current().nextLong();
 
     /**
-     * What differs between nodes.
+     * The dependencies of {@link NodeCore} that differ between a full node and a {@link PrivateNode}.
      *
-     * @param group whose rules are in force
-     * @param groupToStores hears of that group
-     * @param standbyInterval the least time between two questions to a host while the node does not lead
-     * @param listeners hear what the hosts of a store report
+     * @param group supplies the rules and the leadership
+     * @param groupToStores passes changes in the group on to the stores
+     * @param standbyInterval the minimum probe interval while this node is a follower
+     * @param listeners creates the listener for a store's probe results
      */
     record Setting(
             Vertx vertx,
@@ -61,17 +62,17 @@ record NodeCore(
             Events events,
             Moments moments) {}
 
-    /** Without any store yet. */
+    /** Creates and connects the components that answer checks. No store is running yet. */
     static NodeCore assemble(Setting node, StopOrder toStop) {
         Moments moments = node.moments();
         Stores stores = new Stores(StoreKinds.types(), List.of());
-        Checker checker = new Checker(stores, node.group(), moments, CHANCE);
+        Checker checker = new Checker(stores, node.group(), moments, RANDOM);
         Counters counters = toStop.add("counters", new Counters(stores, checker, node.group(), moments));
 
         HttpFetcher fetcher = toStop.add("host checks", new HttpFetcher(node.vertx()));
         ServerThreads threads = toStop.add("threads that ask servers", new ServerThreads(moments));
         ScheduledExecutorService background = RunningStores.newThread();
-        Inventory inventory = toStop.add("inventory", new Inventory(node.events(), moments, CHANCE));
+        Inventory inventory = toStop.add("inventory", new Inventory(node.events(), moments, RANDOM));
         GroupToStores groupToStores = node.groupToStores();
         groupToStores.connect(counters::leadershipChanged, inventory::refreshNow, node.group()::rules);
         groupToStores.onChange(checker.waiting()::changed);
@@ -90,7 +91,7 @@ record NodeCore(
                                 fetcher,
                                 background,
                                 moments,
-                                CHANCE,
+                                RANDOM,
                                 node.standbyInterval(),
                                 node.listeners(),
                                 node.events()),

@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A node for one job in the same process. It watches stores and decides checks as every node does, but listens on no
- * port and keeps nothing on disk.
+ * A freno node embedded in the process of one job. It probes stores and decides checks like any node, but listens on no
+ * port and writes nothing to disk.
  *
- * <p>Thread-safe. {@link #start} and {@link #close} block for a moment.
+ * <p>Thread-safe. {@link #start} and {@link #close} block briefly.
  */
 public final class PrivateNode implements AutoCloseable {
     private static final Duration STANDBY = Duration.ofSeconds(1);
@@ -30,9 +30,9 @@ public final class PrivateNode implements AutoCloseable {
     private final LocalChecks checks;
 
     private PrivateNode(Events events) {
-        FrenoServer.forgetAddressesSoon();
+        FrenoServer.shortenDnsCaching();
         Moments moments = new FrenoServer.SystemMoments();
-        Vertx vertx = FrenoServer.network(1, moments, toStop);
+        Vertx vertx = FrenoServer.createVertx(1, moments, toStop);
         PrivateGroup group = new PrivateGroup();
         GroupToStores groupToStores = new GroupToStores(events, moments);
         core = NodeCore.assemble(
@@ -51,9 +51,9 @@ public final class PrivateNode implements AutoCloseable {
     }
 
     /**
-     * Watches these stores from now on.
+     * Starts an embedded node that probes these stores.
      *
-     * @param events gets what happens to them
+     * @param events receives the events of the stores
      * @throws IllegalArgumentException naming the store that cannot be served, and why; nothing is left running
      */
     public static PrivateNode start(List<StoreConfig> stores, Events events) {
@@ -68,12 +68,12 @@ public final class PrivateNode implements AutoCloseable {
         }
     }
 
-    /** Answers checks as over HTTP. */
+    /** Returns the in-process API for checks, which gives the same answers as the HTTP API. */
     public LocalChecks checks() {
         return checks;
     }
 
-    /** What is known of one of its stores. */
+    /** Returns the current report on one of this node's stores. */
     public StoreReport report(StoreKey store) {
         return Objects.requireNonNull(core.running().report(store), () -> "no store " + store);
     }

@@ -5,7 +5,7 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What has to be stopped, in the reverse order of its start. One part that fails does not keep the others running. Thread-safe. */
+/** Closes a node's components in the reverse order of their start, and continues if one of them fails. Thread-safe. */
 final class StopOrder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StopOrder.class);
 
@@ -13,13 +13,13 @@ final class StopOrder implements AutoCloseable {
 
     private record Step(String name, AutoCloseable part) {}
 
-    /** Remembers how to stop a part that was just started. */
+    /** Registers a component that has just started, so that {@link #close} stops it. */
     synchronized <T extends AutoCloseable> T add(String name, T part) {
         steps.push(new Step(name, part));
         return part;
     }
 
-    /** Stops all parts; idempotent. */
+    /** Stops all registered components, the newest first. Idempotent. */
     @Override
     public synchronized void close() {
         while (!steps.isEmpty()) {

@@ -12,7 +12,7 @@ public final class StoreKinds {
 
     private StoreKinds() {}
 
-    /** What stores can be asked for in URLs, also where none is configured. */
+    /** Returns the store types that are valid in URLs, such as {@code mysql}, even if no such store is configured. */
     static Set<String> types() {
         return ALL.stream().map(StoreKind::type).collect(Collectors.toUnmodifiableSet());
     }

@@ -62,7 +62,7 @@ class ConfigReloadTest {
                 events::add,
                 new Counts<>(Reload.class),
                 () -> new Moment(0, clock.incrementAndGet()));
-        look();
+        pollFiles();
     }
 
     @AfterEach
@@ -89,14 +89,14 @@ class ConfigReloadTest {
     }
 
     /** Twice: a file that has just changed may still be written. */
-    private void look() {
-        reload.look();
-        reload.look();
+    private void pollFiles() {
+        reload.pollFiles();
+        reload.pollFiles();
     }
 
     @Test
     void look_whenNothingHasChanged_readsOnceAndSaysNothing() {
-        look();
+        pollFiles();
         assertThat(applied).isEmpty();
         assertThat(events).isEmpty();
         assertThat(log.lines()).isEmpty();
@@ -106,7 +106,7 @@ class ConfigReloadTest {
     @Test
     void look_whenAnIgnoredSectionReplacesAServedStore_keepsTheStore() throws IOException {
         Files.writeString(file, config("", 1).replace("MySQL", "Percona"));
-        look();
+        pollFiles();
         assertThat(applied).isEmpty();
         assertThat(reload.status().refused()).singleElement().asString().contains("Stores.Percona", "ignored");
     }
@@ -115,12 +115,12 @@ class ConfigReloadTest {
     @Test
     void look_whileTheFileIsGone_keepsWhatWasRead() throws IOException {
         Path away = Files.move(file, directory.resolve("away"));
-        look();
-        look();
+        pollFiles();
+        pollFiles();
         assertThat(applied).isEmpty();
         assertThat(reload.status().refused()).singleElement().asString().contains("no such file, but it was there");
         Files.move(away, file);
-        look();
+        pollFiles();
         assertThat(reload.status().refused()).isEmpty();
     }
 
@@ -131,9 +131,9 @@ class ConfigReloadTest {
         Files.writeString(second.resolve("freno.conf.json"), config("", 2));
         Path link = Files.createSymbolicLink(directory.resolve("data.new"), second);
         Files.move(link, directory.resolve("data"), StandardCopyOption.ATOMIC_MOVE);
-        reload.look();
+        reload.pollFiles();
         assertThat(applied).isEmpty();
-        look();
+        pollFiles();
         assertThat(applied).hasSize(1);
         assertThat(applied.getFirst().getFirst().spec().metrics().getFirst().threshold())
                 .isEqualTo(2);
@@ -144,15 +144,15 @@ class ConfigReloadTest {
     @Test
     void look_whenTheFileHasErrors_saysEachOnceAndChangesNothing() throws IOException {
         Files.writeString(file, config(", \"ListenPort\": 99999, \"MemcachePath\": \"a b\"", 1));
-        look();
-        look();
+        pollFiles();
+        pollFiles();
         assertThat(applied).isEmpty();
         assertThat(events).containsExactly(new Event.ConfigurationRefused(2));
         assertThat(log.lines()).hasSize(2);
         assertThat(log.lines().getFirst()).contains("ListenPort", "99999");
         assertThat(log.lines().getLast()).contains("MemcachePath");
         Files.writeString(file, config("", 1));
-        look();
+        pollFiles();
         assertThat(applied).hasSize(1);
     }
 
@@ -165,20 +165,20 @@ class ConfigReloadTest {
         assertThat(reload.status().sinceMillis()).isNull();
 
         Files.writeString(file, config(", \"MemcachePath\": \"${NOWHERE}\"", 2));
-        look();
+        pollFiles();
         ConfigStatus refused = reload.status();
         assertThat(refused.sinceMillis()).isEqualTo(refused.readMillis());
         assertThat(refused.refused()).singleElement().asString().contains("${NOWHERE} is not set", "needs a restart");
         assertThat(log.lines()).singleElement().asString().contains("needs a restart");
 
         Files.writeString(file, config(", \"ListenPort\": 99999", 2));
-        look();
+        pollFiles();
         assertThat(reload.status().sinceMillis()).isEqualTo(refused.sinceMillis());
         assertThat(reload.status().readMillis()).isGreaterThan(refused.readMillis());
         assertThat(reload.status().refused()).singleElement().asString().contains("ListenPort");
 
         Files.writeString(file, config("", 1));
-        look();
+        pollFiles();
         assertThat(reload.status().sinceMillis()).isNull();
         assertThat(reload.status().refused()).isEmpty();
     }
@@ -187,13 +187,13 @@ class ConfigReloadTest {
     void look_whenTheAccessFileHasChanged_appliesItUnlessItIsBroken() throws IOException {
         Path identities = Files.writeString(directory.resolve("access.json"), "{}");
         Files.writeString(file, config(", \"Anonymous\": \"ask\", \"AccessFile\": \"" + identities + "\"", 1));
-        look();
+        pollFiles();
         assertThat(access.anonymous()).isEqualTo(AccessLevel.ASK);
         Files.writeString(identities, "{\"client_certificates\": {\"ops\": \"operate\"}}");
-        look();
+        pollFiles();
         assertThat(access.certificates()).containsOnlyKeys("ops");
         Files.writeString(identities, "{\"client_certificates\": {}, \"tokens\": {\"job\": \"short\"}}");
-        look();
+        pollFiles();
         assertThat(access.certificates()).containsOnlyKeys("ops");
         assertThat(events).last().isEqualTo(new Event.ConfigurationRefused(1));
         assertThat(log.lines().getLast()).contains("access.json:1: tokens.job", "SHA-256");
@@ -204,10 +204,10 @@ class ConfigReloadTest {
     @Test
     void status_ofARefusalWhileAKeyWaitsForARestart_saysWhenTheFileWasRefused() throws IOException {
         Files.writeString(file, config(", \"ListenPort\": 1234", 2));
-        look();
+        pollFiles();
         long waits = Objects.requireNonNull(reload.status().sinceMillis());
         Files.writeString(file, "{,");
-        look();
+        pollFiles();
         assertThat(reload.status().refused()).isNotEmpty();
         assertThat(reload.status().sinceMillis()).isGreaterThan(waits);
     }
@@ -216,11 +216,11 @@ class ConfigReloadTest {
     @Test
     void look_whenANamedFileComesLater_appliesAll() throws IOException {
         Files.writeString(file, config(", \"AccessFile\": \"" + directory.resolve("access.json") + "\"", 2));
-        look();
-        look();
+        pollFiles();
+        pollFiles();
         assertThat(events).containsExactly(new Event.ConfigurationRefused(1));
         Files.writeString(directory.resolve("access.json"), "{\"client_certificates\": {\"ops\": \"operate\"}}");
-        look();
+        pollFiles();
         assertThat(access.certificates()).containsOnlyKeys("ops");
         assertThat(applied).hasSize(1);
     }
@@ -230,7 +230,7 @@ class ConfigReloadTest {
     void look_whenOtherKeysHaveChanged_namesThem() throws IOException {
         Files.writeString(
                 file, config(", \"ListenPort\": 1234, \"RaftBind\": \"127.0.0.1:1\", \"MemcacheServers\": [\"m\"]", 3));
-        look();
+        pollFiles();
         assertThat(applied).hasSize(1);
         assertThat(reload.status().afterRestart()).contains("ListenPort", "MemcacheServers");
         assertThat(reload.status().sinceMillis()).isNotNull();

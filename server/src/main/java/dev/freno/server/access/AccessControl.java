@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Knows who may do what, by the newest settings. Thread-safe. */
+/** Authenticates clients and determines their access level, using the latest access settings. Thread-safe. */
 public final class AccessControl implements AutoCloseable {
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";
@@ -32,14 +32,14 @@ public final class AccessControl implements AutoCloseable {
 
         record Wrong() implements LoginResult {}
 
-        /** It was not looked at, because too many wrong ones came before. */
+        /** The password was not verified, because the client's address has had too many failed logins. */
         record Limited() implements LoginResult {}
 
-        /** It was not looked at, because too many others wait for that. */
+        /** The password was not verified, because too many other logins are waiting for verification. */
         record Busy() implements LoginResult {}
     }
 
-    /** What a client sends to show who it is: a name and a password, or a token, which may stand without its name. */
+    /** The credentials that a client sends: a user name and a password, or a token, whose name is optional. */
     private record Login(@Nullable String name, String secret) {
         /** Reads the value of an {@code Authorization} header (RFC 7617, RFC 6750); null for anything else. */
         static @Nullable Login parse(String authorization) {
@@ -71,13 +71,13 @@ public final class AccessControl implements AutoCloseable {
         this.passwords = new PasswordLogins(() -> moments.now().nanos());
     }
 
-    /** Goes by other settings from now on; what was found out by the ones before counts no more. */
+    /** Switches to new access settings. Clients are authenticated against the new settings from now on. */
     public void apply(AccessSettings settings) {
         identities = new Identities(settings, localToken);
         passwords.keep(settings.users().keySet());
     }
 
-    /** With it one may observe, whatever is configured, until this node ends: for {@link LocalAccess}. */
+    /** Returns the token for {@link LocalAccess}, which grants at least the level observe until this node stops. */
     public String localToken() {
         return localToken;
     }
@@ -86,22 +86,25 @@ public final class AccessControl implements AutoCloseable {
         return identities;
     }
 
-    /** A client's {@code Authorization}, or null to ignore it: where nobody can log in, only the {@link #localToken} counts. */
+    /**
+     * Returns the {@code Authorization} header, or null if the header is to be ignored. Without configured users and
+     * tokens, every header is ignored except one with the {@link #localToken}.
+     */
     public @Nullable String relevant(@Nullable String authorization) {
         return authorization == null || identities.hasLogins() || known(authorization) != null ? authorization : null;
     }
 
-    /** The name in a login; null where it has none. */
+    /** Returns the user name in an {@code Authorization} header, or null if the header has none. */
     public static @Nullable String nameIn(String authorization) {
         Login login = Login.parse(authorization);
         return login == null ? null : login.name;
     }
 
     /**
-     * Who logs in, where that needs no waiting: with a token, or a password that was right before.
+     * Authenticates without blocking, which works for a token and for a password that was verified earlier.
      *
-     * @param authorization as the header of that name has it
-     * @return null where it is wrong, or has to be looked at by {@link #judge}
+     * @param authorization the value of the {@code Authorization} header
+     * @return null if the credentials are wrong, or need the slow verification of {@link #judge}
      */
     public @Nullable Caller known(String authorization) {
         Login login = Login.parse(authorization);
@@ -118,10 +121,10 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Looks at a login, whatever it takes.
+     * Authenticates a client, running bcrypt on a background thread if necessary.
      *
-     * @param address where it comes from
-     * @return completes on any thread; fails by a bug alone
+     * @param address the client's IP address, for limiting failed logins
+     * @return a future that completes on any thread, and fails only because of a bug
      */
     public CompletableFuture<LoginResult> judge(String authorization, String address) {
         Identities now = identities;
@@ -144,7 +147,7 @@ public final class AccessControl implements AutoCloseable {
         });
     }
 
-    /** Whose access is different; null where nobody's is. */
+    /** Returns an event that lists the added, changed and removed logins, or null if no login has changed. */
     public static Event.@Nullable AccessChanged changes(AccessSettings before, AccessSettings after) {
         Map<String, Object> old = byName(before);
         Map<String, Object> now = byName(after);
@@ -156,7 +159,7 @@ public final class AccessControl implements AutoCloseable {
                         names(old, name -> !now.containsKey(name)));
     }
 
-    /** A certificate may have the name of a user. */
+    /** Indexes all logins by name. A client certificate may share its name with a user, so their entries are merged. */
     private static Map<String, Object> byName(AccessSettings access) {
         Map<String, Object> all = new HashMap<>(access.users());
         all.putAll(access.tokens());
@@ -175,9 +178,9 @@ public final class AccessControl implements AutoCloseable {
     }
 
     /**
-     * Who can log in, and what each of them may do: never less than everybody.
+     * The configured logins and their access levels. No login gets a lower level than anonymous clients.
      *
-     * <p>Immutable. Other settings are another object, so that what was decided by one of them is known to be of yesterday.
+     * <p>Immutable. A reload creates a new instance, so a caller can detect that a cached access decision is outdated.
      */
     public static final class Identities {
         private final Caller anonymous;
@@ -186,7 +189,10 @@ public final class AccessControl implements AutoCloseable {
         private final Map<String, AccessLevel> certificates;
         private final boolean logins;
 
-        /** A hash that nobody's password has, and that takes as long to compare: names that are not there look like others. */
+        /**
+         * A bcrypt hash that matches no password. Unknown user names are verified against it, so that response times do
+         * not reveal which names exist.
+         */
         private final String decoy;
 
         private Identities(AccessSettings settings, String localToken) {
@@ -216,15 +222,18 @@ public final class AccessControl implements AutoCloseable {
             return anonymous;
         }
 
-        /** Whether anybody can log in by a name or a token. If not, what clients send for that means nothing. */
+        /**
+         * Returns true if any user or token is configured. Otherwise, the credentials that clients send are ignored.
+         */
         public boolean hasLogins() {
             return logins;
         }
 
         /**
-         * Somebody who does not log in, but may have shown a certificate.
+         * Identifies a client without a login by its TLS certificate, or returns the anonymous caller.
          *
-         * @param certificate finds the common name in one that is trusted, or an empty text; asked only where names are configured
+         * @param certificate returns the common name of the verified client certificate, or ""; called only if
+         *     {@code client_certificates} is configured
          */
         public Caller certified(Supplier<String> certificate) {
             String name = certificates.isEmpty() ? "" : certificate.get();
@@ -232,7 +241,7 @@ public final class AccessControl implements AutoCloseable {
             return level == null ? anonymous : caller(name, level, Set.of());
         }
 
-        /** The owner of a token; null where it is none, or has another name. */
+        /** Returns the owner of a token, or null if the token is unknown or was sent with a name other than its own. */
         private @Nullable Caller token(@Nullable String name, String secret) {
             Caller owner = tokens.get(Credentials.hashToken(secret));
             return owner != null && (name == null || name.equals(owner.name())) ? owner : null;

@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Changes the file that {@code AccessFile} names, or any other that holds users and tokens, and keeps what else is in it. Nodes
- * that read the file see it whole, before or after. To know who is in it, load the configuration. For one thread.
+ * Edits the users and tokens in an access file, and keeps the file's other keys. The file is replaced atomically, so a
+ * node never reads a partial file. To list the logins, load the configuration instead. Not thread-safe.
  */
 public final class AccessFile {
     private static final String USERS = "basic_auth_users";
@@ -33,9 +33,9 @@ public final class AccessFile {
     }
 
     /**
-     * Reads a file; one that is not there yet is empty.
+     * Reads an access file. A missing file counts as empty.
      *
-     * @throws IOException if it cannot be read, or is not a JSON object without comments: these would be lost
+     * @throws IOException if the file cannot be read, is not a JSON object, or has comments, which rewriting would lose
      */
     public static AccessFile read(Path file) throws IOException {
         try {
@@ -51,19 +51,19 @@ public final class AccessFile {
     }
 
     /**
-     * Adds a user, or replaces the one of this name.
+     * Adds a user, or replaces the user of this name.
      *
-     * @param hash as {@link Credentials#hashPassword} makes it
+     * @param hash the result of {@link Credentials#hashPassword}
      */
     public void putUser(String name, String hash, AccessLevel level) {
         object(USERS).put(name, new JsonObject().put("password", hash).put("level", text(level)));
     }
 
     /**
-     * Adds a token, or replaces the one of this name.
+     * Adds a token, or replaces the token of this name.
      *
-     * @param hash as {@link Credentials#hashToken} makes it
-     * @param apps the only apps that it may speak for; empty for any
+     * @param hash the result of {@link Credentials#hashToken}
+     * @param apps the only app names that the token may use; empty to allow all
      */
     public void putToken(String name, String hash, AccessLevel level, Collection<String> apps) {
         JsonObject token = new JsonObject().put("sha256", hash).put("level", text(level));
@@ -103,7 +103,9 @@ public final class AccessFile {
                 .findFirst();
     }
 
-    /** Replaces the file in one step. It stays its owner's, with the same permissions; a new one is for its owner alone. */
+    /**
+     * Replaces the access file atomically, keeping its owner and permissions. A new file is readable only by its owner.
+     */
     public void write() throws IOException {
         Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
         Path directory = Objects.requireNonNull(target.getParent());
@@ -120,10 +122,10 @@ public final class AccessFile {
     }
 
     private static void copyOwnerAndPermissions(Path from, Path to) throws IOException {
-        PosixFileAttributes known = Files.readAttributes(from, PosixFileAttributes.class);
+        PosixFileAttributes attributes = Files.readAttributes(from, PosixFileAttributes.class);
         PosixFileAttributeView view = Files.getFileAttributeView(to, PosixFileAttributeView.class);
-        view.setOwner(known.owner());
-        view.setGroup(known.group());
-        view.setPermissions(known.permissions());
+        view.setOwner(attributes.owner());
+        view.setGroup(attributes.group());
+        view.setPermissions(attributes.permissions());
     }
 }

@@ -7,21 +7,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who sends a request.
+ * The identity and permissions of the client that has sent a request.
  *
- * @param name of the user, token or certificate; null for somebody who did not log in
- * @param level what they may do, and all levels below it
- * @param apps the only apps that they may speak for, folded; empty for any
- * @param source how this is known
+ * @param name the name of the user, token or certificate; null for an anonymous client
+ * @param level the highest access level that the client has
+ * @param apps the only app names that the client may use, case-folded; empty to allow all
+ * @param source how the client was authenticated
  */
 public record Caller(@Nullable String name, AccessLevel level, Set<String> apps, Source source) {
-    /** How a node knows a caller. */
+    /** The way in which a node has established a caller's identity. */
     public enum Source {
-        /** By a login or a certificate, or not at all. */
+        /** The client has presented a login or a certificate directly, or is anonymous. */
         CLIENT,
-        /** A node of the group says so, and has proven to be one. */
+        /** An authenticated node of the group has forwarded the request, with the caller's identity. */
         NODE,
-        /** By the token for this machine, which no other node knows. */
+        /** The client has presented this node's local token, which is not valid on other nodes. */
         LOCAL_TOKEN
     }
 
@@ -45,7 +45,9 @@ public record Caller(@Nullable String name, AccessLevel level, Set<String> apps,
         return level.compareTo(needed) >= 0;
     }
 
-    /** Whether they may ask, or give commands, in the name of an app: one of theirs, or a part of it as rules see it. */
+    /**
+     * Returns true if the caller may send checks and commands for an app. The app {@code a} also covers {@code a:b}.
+     */
     public boolean speaksFor(String app) {
         if (apps.isEmpty()) {
             return true;

@@ -12,53 +12,53 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
- * Passwords of people, hashed as {@code htpasswd -B} and Prometheus do it, which is slow on purpose, and tokens of programs. These are
- * random and long, and cannot be guessed, so that a fast hash is enough.
+ * Hashes passwords and tokens. Passwords use the deliberately slow bcrypt, like {@code htpasswd -B} and Prometheus.
+ * Tokens are long and random, so the fast SHA-256 is enough for them.
  */
 public final class Credentials {
-    /** So that people and scanners of sources know a token when they see it. */
+    /** The prefix of every token, by which people and secret scanners can recognize a leaked token. */
     public static final String TOKEN_PREFIX = "freno_";
 
-    /** A check takes some 150 ms. */
+    /** The bcrypt cost of new password hashes. Verifying a password then takes about 150 ms. */
     static final int COST = 10;
 
     private static final int TOKEN_BYTES = 32;
 
-    /** What is longer than bcrypt takes into account is cut, as everybody else does. */
+    /** Truncates passwords to bcrypt's maximum length, as other bcrypt implementations do. */
     private static final BCrypt.Verifyer VERIFIER =
             BCrypt.verifyer(Version.VERSION_2Y, LongPasswordStrategies.truncate(Version.VERSION_2Y));
 
     private Credentials() {}
 
     /**
-     * The hash to be configured.
+     * Returns the bcrypt hash of a password, for the configuration.
      *
-     * @throws IllegalArgumentException for an empty password, or one with more bytes than are looked at
+     * @throws IllegalArgumentException if the password is empty, or longer than bcrypt's limit
      */
     public static String hashPassword(char[] password) {
         return BCrypt.with(Version.VERSION_2Y).hashToString(COST, password);
     }
 
-    /** Whether a password belongs to a hash. Takes from 100 ms to seconds. */
+    /** Verifies a password against a bcrypt hash, which takes from 100 ms to seconds. */
     static boolean matches(String password, String hash) {
         return VERIFIER.verify(password.getBytes(StandardCharsets.UTF_8), hash.getBytes(StandardCharsets.US_ASCII))
                 .verified;
     }
 
-    /** How long a well-formed hash, such as {@code $2y$10$…}, takes: each step doubles it. */
+    /** Returns the cost of a well-formed bcrypt hash, such as 10 for {@code $2y$10$…}. Each step doubles the time. */
     static int cost(String hash) {
         return Integer.parseInt(hash, 4, 6, 10);
     }
 
-    /** A hash of nothing, that takes as long as others of this cost. */
+    /** Returns a bcrypt hash that matches no password, but takes as long to verify as a real hash of this cost. */
     static String decoy(int cost) {
         return String.format(Locale.ROOT, "$2y$%02d$%s", cost, ".".repeat(53));
     }
 
     /**
-     * A new token. It is configured by its hash, and shown to its owner once.
+     * Generates a token. The configuration stores only its hash, so its owner sees the token once.
      *
-     * @param random that cannot be foretold
+     * @param random must be cryptographically secure
      */
     public static String newToken(RandomGenerator random) {
         byte[] bytes = new byte[TOKEN_BYTES];

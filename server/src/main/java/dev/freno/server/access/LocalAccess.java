@@ -9,17 +9,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a running node listens, and a token that may observe, in a file beside the node's data. Whoever may read that, root and the
- * node's own user, needs no login to ask what the node knows, and finds it although its configuration names another port by now.
- * Immutable.
+ * The URL of a running node and a read-only token, stored in a file in the node's state directory. Root and the node's
+ * user can read that file, so their commands need no login to read reports, and find the node even if the configured
+ * port has changed since the start. Immutable.
  *
- * @param url what URLs begin with, for clients on this machine
- * @param token ends with the node
+ * @param url the base URL for clients on this machine
+ * @param token valid until the node stops
  */
 public record LocalAccess(String url, String token) {
     private static final String FILE = "local-access";
 
-    /** What a node has written into this directory; null where there is none, or it may not be read. */
+    /**
+     * Reads the {@code local-access} file in a node's state directory. Returns null if the file is missing or
+     * unreadable.
+     */
     public static @Nullable LocalAccess read(Path directory) {
         try {
             List<String> lines = Files.readAllLines(directory.resolve(FILE));
@@ -29,7 +32,9 @@ public record LocalAccess(String url, String token) {
         }
     }
 
-    /** Writes it for this process's user alone; closing the result removes it. */
+    /**
+     * Writes the {@code local-access} file, readable only by this process's user. Closing the result deletes the file.
+     */
     public AutoCloseable write(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         Path draft = Files.createTempFile(

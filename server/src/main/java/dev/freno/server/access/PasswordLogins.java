@@ -26,12 +26,13 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Checks passwords, which is slow on purpose, on a thread of its own. A right one is known again at once from then on, by a hash
- * under a key that nobody but this process has; it is then right whatever strangers try. So is a wrong one for a while: a job that
- * goes on with an old password costs nothing, and keeps nobody else out. Thread-safe.
+ * Verifies passwords with the deliberately slow bcrypt, on a dedicated thread. A correct password is cached as an HMAC
+ * under a key private to this process, so its user is accepted at once, even during a brute-force attack. A wrong
+ * password is cached for a while too, so a job that retries an old password costs no CPU and locks nobody out.
+ * Thread-safe.
  */
 final class PasswordLogins implements AutoCloseable {
-    /** How many checks wait for the thread; more are refused. */
+    /** The maximum number of passwords that wait for bcrypt verification. Further logins are refused as busy. */
     static final int MAX_WAITING = 32;
 
     private static final int MAX_REMEMBERED = 10_000;
@@ -41,11 +42,11 @@ final class PasswordLogins implements AutoCloseable {
     private final SecretKeySpec key;
     private final WrongTries tries;
 
-    /** By name, the {@link #seal} of the password that was right. */
-    private final Map<String, String> right = new ConcurrentHashMap<>();
+    /** The HMAC of each user's last verified password, by user name. */
+    private final Map<String, String> verifiedByUser = new ConcurrentHashMap<>();
 
-    /** By the {@link #seal}, passwords that are looked at just now, and those that were wrong lately. */
-    private final Cache<String, CompletableFuture<Outcome>> judged;
+    /** The verifications that are in progress or have recently failed, keyed by the HMAC of the credentials. */
+    private final Cache<String, CompletableFuture<Outcome>> verifications;
 
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             1,
@@ -58,9 +59,9 @@ final class PasswordLogins implements AutoCloseable {
     enum Outcome {
         RIGHT,
         WRONG,
-        /** Not looked at: too many wrong ones have come from there. */
+        /** The password was not verified, because the client's address has had too many failed logins. */
         TOO_MANY_TRIES,
-        /** Not looked at: too many others wait. */
+        /** The password was not verified, because the queue of verifications is full. */
         BUSY
     }
 
@@ -69,10 +70,10 @@ final class PasswordLogins implements AutoCloseable {
         new SecureRandom().nextBytes(random);
         this.key = new SecretKeySpec(random, MAC);
         this.tries = new WrongTries(ticker);
-        this.judged = remembered(ticker);
+        this.verifications = newExpiringCache(ticker);
     }
 
-    private static <V> Cache<String, V> remembered(Ticker ticker) {
+    private static <V> Cache<String, V> newExpiringCache(Ticker ticker) {
         return Caffeine.newBuilder()
                 .maximumSize(MAX_REMEMBERED)
                 .expireAfterWrite(WrongTries.WINDOW)
@@ -81,22 +82,22 @@ final class PasswordLogins implements AutoCloseable {
                 .build();
     }
 
-    /** Whether this password has been right before, and still is. */
+    /** Returns true if this password was verified earlier against the user's current bcrypt hash. */
     boolean isKnown(String name, String password, User user) {
-        return seal(name, password, user.hash().reveal()).equals(right.get(name));
+        return computeCacheKey(name, password, user.hash().reveal()).equals(verifiedByUser.get(name));
     }
 
     /**
-     * Checks a password that is not known to be right.
+     * Verifies a password that is not cached as correct.
      *
-     * @param hash of the user of that name, or one that no password has
-     * @param address where it comes from
-     * @return completes on any thread; fails by a bug alone
+     * @param hash the user's bcrypt hash, or a decoy hash if the user does not exist
+     * @param address the client's IP address
+     * @return a future that completes on any thread, and fails only because of a bug
      */
     CompletableFuture<Outcome> check(String name, String password, String hash, String address) {
-        String seal = seal(name, password, hash);
+        String cacheKey = computeCacheKey(name, password, hash);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        CompletableFuture<Outcome> same = judged.asMap().putIfAbsent(seal, outcome);
+        CompletableFuture<Outcome> same = verifications.asMap().putIfAbsent(cacheKey, outcome);
         if (same != null) {
             return same;
         }
@@ -104,14 +105,14 @@ final class PasswordLogins implements AutoCloseable {
             outcome.complete(Outcome.TOO_MANY_TRIES);
         } else {
             try {
-                outcome.completeAsync(() -> compare(name, password, hash, seal), thread);
+                outcome.completeAsync(() -> compare(name, password, hash, cacheKey), thread);
             } catch (RejectedExecutionException full) {
                 outcome.complete(Outcome.BUSY);
             }
         }
         return outcome.whenComplete((result, failure) -> {
             if (result != Outcome.WRONG) {
-                judged.invalidate(seal);
+                verifications.invalidate(cacheKey);
             }
             if (result == Outcome.RIGHT || result == Outcome.BUSY) {
                 tries.giveBack(name, address);
@@ -119,20 +120,20 @@ final class PasswordLogins implements AutoCloseable {
         });
     }
 
-    private Outcome compare(String name, String password, String hash, String seal) {
+    private Outcome compare(String name, String password, String hash, String cacheKey) {
         if (!Credentials.matches(password, hash)) {
             return Outcome.WRONG;
         }
-        right.put(name, seal);
+        verifiedByUser.put(name, cacheKey);
         return Outcome.RIGHT;
     }
 
     void keep(Set<String> names) {
-        right.keySet().retainAll(names);
+        verifiedByUser.keySet().retainAll(names);
     }
 
-    /** Stands for a name, a password and the hash that it was compared with. Nobody can make one that does not know the key. */
-    private String seal(String name, String password, String hash) {
+    /** Returns the cache key for a login: an HMAC of the user name, the password and the bcrypt hash. */
+    private String computeCacheKey(String name, String password, String hash) {
         try {
             Mac mac = Mac.getInstance(MAC);
             mac.init(key);
@@ -152,9 +153,9 @@ final class PasswordLogins implements AutoCloseable {
     }
 
     /**
-     * Counts passwords that were tried and are not known to be right, so that nobody can go on guessing. An address has some tries;
-     * once a name has been tried too often from wherever, each address has only a few for it. It always has these: strangers
-     * cannot keep a user out.
+     * Limits password guessing by counting failed and pending logins. Each IP address has a quota of attempts. Once a
+     * user name has had too many failures from all addresses, a much smaller quota applies to that name. The quota
+     * never drops to zero, so an attacker at another address cannot lock a user out.
      */
     static final class WrongTries {
         static final Duration WINDOW = Duration.ofMinutes(10);
@@ -162,18 +163,20 @@ final class PasswordLogins implements AutoCloseable {
         static final int PER_NAME = 100;
         static final int FOR_A_TRIED_NAME = 3;
 
-        /** A network has so many IPv6 addresses that they count together: by their first half. */
+        /** IPv6 clients are counted by their /64 prefix, because one client can use a whole network of addresses. */
         private static final int NETWORK_BYTES = 8;
 
         private final Cache<String, AtomicInteger> addresses;
         private final Cache<String, AtomicInteger> names;
 
         WrongTries(Ticker ticker) {
-            this.addresses = remembered(ticker);
-            this.names = remembered(ticker);
+            this.addresses = newExpiringCache(ticker);
+            this.names = newExpiringCache(ticker);
         }
 
-        /** Takes a try for a name from an address; false where there is none left. */
+        /**
+         * Counts a login attempt for a user name and an address. Returns false if the address has used up its quota.
+         */
         boolean take(String name, String address) {
             AtomicInteger ofAddress = count(addresses, network(address));
             AtomicInteger ofName = count(names, name);
@@ -186,7 +189,7 @@ final class PasswordLogins implements AutoCloseable {
             return true;
         }
 
-        /** The password was right, or has not been looked at. */
+        /** Refunds a login attempt whose password was correct, or was never verified. */
         void giveBack(String name, String address) {
             for (AtomicInteger count : List.of(count(addresses, network(address)), count(names, name))) {
                 count.updateAndGet(before -> Math.max(0, before - 1));

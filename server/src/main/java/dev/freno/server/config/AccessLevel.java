@@ -3,21 +3,21 @@ package dev.freno.server.config;
 import java.util.Locale;
 
 /**
- * What a client does by using a route, and all that it takes to be let in. Each route has one, and whoever adds a route
- * chooses it: {@code /help?levels=true} shows it, and {@code docs/openapi.yaml} has it.
+ * The permission that a client needs to use an HTTP route. Each level includes the levels before it. The author of a
+ * route chooses its level, which {@code /help?levels=true} and {@code docs/openapi.yaml} list.
  */
 public enum AccessLevel {
-    /** Nothing that concerns anybody: load balancers see whether the node lives, and leads. */
+    /** Needs no permission: a load balancer can test whether the node is alive, and whether it is the leader. */
     OPEN,
     ASK,
-    /** Sees what the node knows: stores, hosts, rules, apps. */
+    /** May read the node's reports on stores, hosts, rules and apps. */
     OBSERVE,
-    /** Changes what apps may do, for a while. */
+    /** May set and remove rules, for example throttle an app or skip a host. */
     OPERATE,
-    /** Changes the node or its group. */
+    /** May administer the node itself, or its group of nodes. */
     ADMINISTER;
 
-    /** As a configuration names it; {@code none} is what everybody may do, whatever is configured. */
+    /** Parses an access level from the configuration. {@code none} means {@link #OPEN}, which every client has. */
     public static AccessLevel parse(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "none" -> OPEN;

@@ -13,10 +13,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may do what, from the configuration and from the file that it names for that.
+ * The users, tokens and client certificates with their access levels, from the configuration and its
+ * {@code AccessFile}.
  *
- * @param users people, by their names; no token has the name of one
- * @param file where more of these stand, beside the configuration; null for nowhere
+ * @param users the password logins by user name; no token has the name of a user
+ * @param file the {@code AccessFile}, which holds further logins; null if none is configured
  */
 public record AccessSettings(
         AccessLevel anonymous,
@@ -24,13 +25,13 @@ public record AccessSettings(
         Map<String, Token> tokens,
         Map<String, AccessLevel> certificates,
         @Nullable Path file) {
-    /** As the original does it, whose clients know no login. */
+    /** Anonymous clients may operate, as in the original freno, whose clients cannot log in. */
     public static final AccessSettings DEFAULT = everybodyMay(AccessLevel.OPERATE);
 
     static final String FILE = "AccessFile";
 
-    /** Whoever may write that file must not be able to change anything else. */
-    private static final List<String> KEYS_OF_FILE =
+    /** The keys that an access file may hold. Write access to that file must not allow other configuration changes. */
+    private static final List<String> ACCESS_FILE_KEYS =
             List.of("basic_auth_users", "client_certificates", "tls_server_config", "tokens");
 
     private static final int MAX_NAME_LENGTH = 128;
@@ -39,21 +40,21 @@ public record AccessSettings(
     private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
     private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
 
-    /** Each step doubles the time that a password takes to be checked; this is a second or two. */
+    /** The highest accepted bcrypt cost. Each step doubles the time to verify a password; 14 takes a second or two. */
     private static final int MAX_COST = 14;
 
     /**
-     * Somebody who logs in with a password.
+     * A person who logs in with a password.
      *
-     * @param hash of the password, by bcrypt
+     * @param hash the bcrypt hash of the password
      */
     public record User(Secret hash, AccessLevel level) {}
 
     /**
-     * A program that logs in with a long random text.
+     * A long random token with which a program logs in.
      *
-     * @param sha256 of that text, in lower case
-     * @param apps the only apps that it may speak for; empty for any
+     * @param sha256 the SHA-256 hash of the token, in lower-case hex
+     * @param apps the only app names that the program may use; empty to allow all
      */
     public record Token(String sha256, AccessLevel level, Set<String> apps) {
         public Token {
@@ -71,18 +72,18 @@ public record AccessSettings(
         return new AccessSettings(anonymous, Map.of(), Map.of(), Map.of(), null);
     }
 
-    /** Whether a client can log in by a name or a token, so that one that tries must be judged. */
+    /** Returns true if any user or token is configured, so that {@code Authorization} headers must be verified. */
     public boolean hasLogins() {
         return !users.isEmpty() || !tokens.isEmpty();
     }
 
-    /** What the file for identities holds; null where none is named, or it is of no use, which is then a problem. */
+    /** Reads the {@code AccessFile}. Returns null if none is configured, or after reporting that it cannot be read. */
     static @Nullable Json source(Section root) {
         Path file = root.file(FILE);
         Json source = file == null ? null : JsonFile.read(file, true, root.context());
         for (Json member : source == null ? List.<Json>of() : source.members()) {
-            if (!KEYS_OF_FILE.contains(member.name().toLowerCase(Locale.ROOT))) {
-                String text = "has no place in an access file, which may hold " + String.join(", ", KEYS_OF_FILE);
+            if (!ACCESS_FILE_KEYS.contains(member.name().toLowerCase(Locale.ROOT))) {
+                String text = "has no place in an access file, which may hold " + String.join(", ", ACCESS_FILE_KEYS);
                 root.context().problem(member.place(), text);
             }
         }
@@ -90,10 +91,11 @@ public record AccessSettings(
     }
 
     static AccessSettings read(Section root) {
-        Map<String, User> users = read(root.members("basic_auth_users", null, PASSWORD), (name, user) -> user(user));
+        Map<String, User> users =
+                read(root.members("basic_auth_users", null, PASSWORD), (name, user) -> readUser(user));
         Set<String> hashes = new HashSet<>();
         Map<String, Token> tokens = read(root.members("tokens", null, SHA256), (name, section) -> {
-            Token token = token(section);
+            Token token = readToken(section);
             if (users.containsKey(name)) {
                 section.problem("is the name of a user, too");
             } else if (HASH.matcher(token.sha256()).matches() && !hashes.add(token.sha256())) {
@@ -122,7 +124,7 @@ public record AccessSettings(
         return read;
     }
 
-    private static User user(Section user) {
+    private static User readUser(Section user) {
         Secret hash = user.secret(PASSWORD);
         Matcher parts = BCRYPT.matcher(hash.reveal());
         if (!parts.matches()) {
@@ -134,7 +136,7 @@ public record AccessSettings(
         return new User(hash, level(user, AccessLevel.OPERATE));
     }
 
-    private static Token token(Section token) {
+    private static Token readToken(Section token) {
         Set<String> apps = Set.copyOf(token.items("apps", text -> text));
         String hash = token.secret(SHA256).reveal().toLowerCase(Locale.ROOT);
         if (apps.contains("") || (apps.isEmpty() && token.find("apps") != null)) {

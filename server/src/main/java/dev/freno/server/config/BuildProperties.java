@@ -5,11 +5,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** What Maven has written down about this build. */
+/** Reads the version and the git commit that Maven has written into {@code build.properties}. */
 public final class BuildProperties {
     private BuildProperties() {}
 
-    /** Empty if freno was not built with Maven. */
+    /** Returns the build properties, which are empty if freno was not built with Maven. */
     public static Properties read() {
         Properties properties = new Properties();
         try (InputStream in = BuildProperties.class.getResourceAsStream("/dev/freno/server/build.properties")) {
@@ -22,7 +22,7 @@ public final class BuildProperties {
         return properties;
     }
 
-    /** Such as {@code 1.0.0}; {@code unknown} if freno was not built with Maven. */
+    /** Returns freno's version, such as {@code 1.0.0}, or {@code unknown} if freno was not built with Maven. */
     public static String version() {
         return read().getProperty("git.build.version", "unknown");
     }

@@ -17,26 +17,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All keys of the configuration: those of the core, and what features add. {@link Section} takes types, bounds and
- * defaults from here, {@code docs/configuration.md} has its tables from here, and so has {@link OriginalNotes} what it
- * says of a migration.
+ * The catalog of all configuration keys, including the keys that features add. {@link Section} takes types, bounds and
+ * defaults from this catalog. The tables of {@code docs/configuration.md} and the migration notes of
+ * {@link OriginalNotes} are derived from it, too.
  */
 public final class ConfigKeys {
     /**
-     * A line for each key: its name, what it takes, its default if that is a value, marks, and what it means. The
-     * marks:
+     * The configuration keys of the core, one per line: name, type, default value, marks and description. The marks
+     * are:
      *
      * <ul>
-     * <li>{@code live}: counts as soon as the file is read again. So do all keys of stores; all others wait for a
-     * restart
-     *   <li>{@code original}: a file that was written for the original may have it
-     * <li>{@code guards}: can make freno refuse more. An unknown key that looks like one is an error, since an operator
-     * would take a store for guarded that is not
-     * <li>{@code protects}: the same for what keeps others out, or wrong values; only in the object that can have the
-     * key
+     *   <li>{@code live}: takes effect on a reload, as all keys of stores do. All other keys need a restart.
+     *   <li>{@code original}: the original freno has this key, too.
+     *   <li>{@code guards}: can make freno refuse more writes. An unknown key that resembles such a key is an error,
+     *       because the operator would wrongly believe that the store is guarded.
+     *   <li>{@code protects}: keeps out intruders or wrong values. An unknown key that resembles such a key is an
+     *       error, but only in the JSON object that can contain the key.
      * </ul>
      */
-    private static final List<Table> OF_THE_CORE = List.of(
+    private static final List<Table> CORE_TABLES = List.of(
             table("node", "", """
                 ListenPort | integer, 0–65535 | 8087 | original | port for HTTP; 0 lets the system choose, for a node without a group
                 ListenHost | string | "" | protects | address for HTTP; empty for all interfaces
@@ -171,17 +170,17 @@ public final class ConfigKeys {
                 StaticHostsSettings.Hosts | list of strings | [] | | `name`, `name:port`, `[::1]` or `[::1]:port`
                 """));
 
-    /** Those of the core alone. */
+    /** The configuration keys of the core, without the keys that features add. */
     static final ConfigKeys CORE = new ConfigKeys(List.of());
 
     private final List<Table> tables;
     private final Map<String, Key> byName;
     private final Map<String, List<String>> within;
-    private final List<String> ofClusters;
+    private final List<String> clusterOnlyKeys;
     private final List<String> guards;
     private final List<String> protecting;
 
-    /** What is said of a key that is only unknown. */
+    /** The warning for an unknown configuration key that is safe to ignore. */
     private static final String UNKNOWN = "unknown key";
 
     private static final String OF_CLUSTERS = "has no effect here: it belongs to a cluster";
@@ -190,7 +189,7 @@ public final class ConfigKeys {
 
     private static final String RISK = "unknown key, without which writes could be allowed that should not be: ";
 
-    /** What is called like the keys that guard means the same kind of thing. */
+    /** Matches key names that resemble a safety setting, such as a threshold. An unknown one in a store is an error. */
     private static final Pattern LIKE_GUARDS = Pattern.compile("(required|fail|recovery|max).*|.*threshold");
 
     private static final Pattern STORE_KEY =
@@ -202,12 +201,12 @@ public final class ConfigKeys {
 
     private static final Pattern INSIDE_TLS = Pattern.compile(".*(TLS|tls_server_config)\\.[^.]*");
 
-    /** How many letters of a key may be too many, missing or wrong. */
-    private static final int MAX_SLIPS = 2;
+    /** The largest edit distance at which an unknown key counts as a misspelling of a known key. */
+    private static final int MAX_TYPO_DISTANCE = 2;
 
     public ConfigKeys(Collection<FeatureKeys> features) {
         Map<String, Table> all = new LinkedHashMap<>();
-        OF_THE_CORE.forEach(table -> all.put(table.name(), table));
+        CORE_TABLES.forEach(table -> all.put(table.name(), table));
         for (FeatureKeys feature : features) {
             feature.keys().forEach((name, lines) -> {
                 String[] own = name.split(" ", 2);
@@ -224,7 +223,7 @@ public final class ConfigKeys {
                 .collect(Collectors.groupingBy(
                         name -> name.substring(0, name.indexOf('.')),
                         Collectors.mapping(name -> name.substring(name.indexOf('.') + 1), Collectors.toList())));
-        ofClusters = tables.stream()
+        clusterOnlyKeys = tables.stream()
                 .filter(table -> table.name().equals("policy"))
                 .flatMap(table -> table.keys().stream())
                 .map(Key::name)
@@ -233,7 +232,7 @@ public final class ConfigKeys {
                 .toList();
         protecting = Stream.concat(
                         marked("protects").stream().map(name -> name.substring(name.lastIndexOf('.') + 1)),
-                        Stream.of("apps", "level")) // of logins
+                        Stream.of("apps", "level")) // keys of users and tokens
                 .toList();
     }
 
@@ -242,10 +241,10 @@ public final class ConfigKeys {
     }
 
     /**
-     * Keys that are told of together.
+     * A group of configuration keys that the manual shows as one table.
      *
-     * @param name marks its place in the documentation
-     * @param path where the keys stand; empty for the outermost object
+     * @param name identifies the table's place in the manual
+     * @param path the JSON path of the object that contains the keys; empty for the top level
      */
     public record Table(String name, String path, List<Key> keys) {
         private Table with(String lines) {
@@ -257,12 +256,12 @@ public final class ConfigKeys {
     }
 
     /**
-     * A key.
+     * The description of one configuration key.
      *
-     * @param name with the objects around it, up to the path of its table
-     * @param takes the type of its values and their bounds, as {@code integer, 1–60}, or the values themselves
-     * @param byDefault as JSON; empty where it is not a value
-     * @param meaning in Markdown, like the two before
+     * @param name the key's path, relative to the path of its table
+     * @param takes the type and bounds, such as {@code integer, 1–60}, or the list of allowed values
+     * @param byDefault the default as JSON; empty if the key has no fixed default
+     * @param meaning the description for the manual, in Markdown
      */
     public record Key(
             String name, String takes, String byDefault, List<String> marks, String meaning, double min, double max) {
@@ -300,22 +299,22 @@ public final class ConfigKeys {
             return byDefault.replace("\"", "");
         }
 
-        /** The default as a number; 0 where there is none. */
+        /** Returns the key's default as a number, or 0 if the key has no default. */
         double defaultNumber() {
             return byDefault.isEmpty() ? 0 : Double.parseDouble(byDefault);
         }
 
-        /** The values of one that takes only these. */
+        /** Returns the allowed values of a key that takes one of a fixed list. */
         List<String> choices() {
             return List.of(takes.replace("`", "").split(", "));
         }
     }
 
     /**
-     * What is known of a key.
+     * Returns the description of a configuration key.
      *
-     * @param object the key of the object that it is in; empty if that has a name of its own, or is the
-     *     outermost one
+     * @param object the key of the enclosing JSON object; empty at the top level, and if the user chooses the object's
+     *     name, as for a cluster
      */
     Key of(String object, String key) {
         Key found = byName.getOrDefault(object + "." + key, byName.get(key));
@@ -325,9 +324,9 @@ public final class ConfigKeys {
         return found;
     }
 
-    /** Whether clusters have it, and there are no settings for all of them. */
+    /** Returns true if a key can be set only on a cluster, and is not inherited from the defaults for all clusters. */
     boolean isOfClustersAlone(String key) {
-        return ofClusters.contains(key);
+        return clusterOnlyKeys.contains(key);
     }
 
     List<String> marked(String mark) {
@@ -347,50 +346,49 @@ public final class ConfigKeys {
     }
 
     /**
-     * Reports a key that nobody has asked for. Most can be ignored. But a key that looks like one which makes freno
-     * refuse more, or protects it, must not be passed over: the operator would take a store for guarded that is not, or
-     * a node for protected.
+     * Reports a configuration key that no code has read. Most unknown keys cause only a warning. A key that resembles a
+     * safety or security setting is an error, because the operator would wrongly believe that the setting is in effect.
      *
-     * @param member the key with its value
-     * @param known the keys that its object can have, in lower case
+     * @param member the unknown key with its value
+     * @param known the valid keys of the enclosing object, in lower case
      */
     void reportUnknown(Json member, Set<String> known, Context context) {
         String key = member.name().toLowerCase(Locale.ROOT);
         Place place = member.place();
-        boolean isOfStore = known.contains("throttlethreshold");
-        if (isOfStore && key.equals("proxysqlcapacitysettings")) { // the original had it for some weeks
+        boolean isStoreSection = known.contains("throttlethreshold");
+        if (isStoreSection && key.equals("proxysqlcapacitysettings")) { // briefly in the original freno
             context.problem(
                     place,
                     "is not known, nor to the original any more: to spare a primary, give a cluster MetricQuery"
                             + " \"threads-running\" and Ask \"primary\", and name it in RequiredClusters");
             return;
         }
-        if (isOfStore && (key.equals("metrics") || key.equals("prometheus"))) {
+        if (isStoreSection && (key.equals("metrics") || key.equals("prometheus"))) {
             context.warning(place, OF_CLUSTERS);
             return;
         }
-        for (String guard : isOfStore ? guards : List.<String>of()) {
+        for (String guard : isStoreSection ? guards : List.<String>of()) {
             if (key.equalsIgnoreCase(guard)) {
                 context.problem(place, OF_CLUSTERS);
                 return;
             }
-            if (distance(key, guard.toLowerCase(Locale.ROOT)) <= MAX_SLIPS) {
+            if (distance(key, guard.toLowerCase(Locale.ROOT)) <= MAX_TYPO_DISTANCE) {
                 context.problem(place, RISK + "did you mean " + guard + "?");
                 return;
             }
         }
-        // Some people set a key aside by a sign before it, and earlier versions let them.
+        // Some users disable a key by prefixing its name with _, # or //, which earlier versions accepted.
         boolean isSetAside = key.startsWith("_") || key.startsWith("#") || key.startsWith("//");
-        boolean isOfPrometheus = key.equals("max_version"); // in its web configuration, beside min_version
-        for (String name : isOfStore || isSetAside || isOfPrometheus ? List.<String>of() : protecting) {
+        boolean isPrometheusKey = key.equals("max_version"); // a Prometheus key, not a typo of min_version
+        for (String name : isStoreSection || isSetAside || isPrometheusKey ? List.<String>of() : protecting) {
             String lower = name.toLowerCase(Locale.ROOT);
-            int slips = Math.min(MAX_SLIPS, name.length() / 3);
-            if (known.contains(lower) && (key.contains(lower) || distance(key, lower) <= slips)) {
+            int maxDistance = Math.min(MAX_TYPO_DISTANCE, name.length() / 3);
+            if (known.contains(lower) && (key.contains(lower) || distance(key, lower) <= maxDistance)) {
                 context.problem(place, UNPROTECTED + name + "?");
                 return;
             }
         }
-        if (isOfStore && LIKE_GUARDS.matcher(key).matches()) {
+        if (isStoreSection && LIKE_GUARDS.matcher(key).matches()) {
             context.problem(place, RISK + "correct or remove it");
         } else if (isSetAside) {
             context.warning(place, UNKNOWN);
@@ -404,11 +402,11 @@ public final class ConfigKeys {
             context.ignored(
                     place,
                     "this TLS setting is ignored: its name or value is not known here, or another key overrides it."
-                            + (isOfStore
+                            + (isStoreSection
                                     ? " Write \"TLS\": {\"Mode\": \"verify-full\", \"CA\": FILE}"
-                                    : suggestion(key, known, " Did you mean ")));
+                                    : suggestKey(key, known, " Did you mean ")));
         } else {
-            context.warning(place, UNKNOWN + suggestion(key, known, ": did you mean "));
+            context.warning(place, UNKNOWN + suggestKey(key, known, ": did you mean "));
         }
     }
 
@@ -429,18 +427,22 @@ public final class ConfigKeys {
     }
 
     /** Names the known key that differs from a mistyped key in few letters; empty if there is none. */
-    private String suggestion(String key, Set<String> known, String introduction) {
+    private String suggestKey(String key, Set<String> known, String introduction) {
         return byName.keySet().stream()
                 .map(name -> name.substring(name.lastIndexOf('.') + 1))
                 .filter(name -> known.contains(name.toLowerCase(Locale.ROOT)))
-                .filter(name -> distance(key, name.toLowerCase(Locale.ROOT)) <= Math.min(MAX_SLIPS, name.length() / 4))
+                .filter(name ->
+                        distance(key, name.toLowerCase(Locale.ROOT)) <= Math.min(MAX_TYPO_DISTANCE, name.length() / 4))
                 .min(Comparator.comparingInt((String name) -> distance(key, name.toLowerCase(Locale.ROOT)))
                         .thenComparing(Comparator.naturalOrder()))
                 .map(name -> introduction + name + "?")
                 .orElse("");
     }
 
-    /** How many letters have to be added, removed or replaced to make one word of the other. */
+    /**
+     * Returns the Levenshtein distance: the number of letters to add, remove or replace to turn one word into the
+     * other.
+     */
     public static int distance(String one, String other) {
         int[] row = IntStream.rangeClosed(0, other.length()).toArray();
         for (int i = 1; i <= one.length(); i++) {

@@ -23,11 +23,11 @@ public final class ConfigLoader {
     private ConfigLoader() {}
 
     /**
-     * Reads files and flags into a configuration, or finds everything that is wrong with them. Blocks for reading the
-     * files; never throws for what is in them.
+     * Builds a configuration from files and flags, or returns all errors in them. Blocks while reading the files, and
+     * never throws because of their content.
      *
-     * @param environment the variables that <code>${NAME}</code> can name
-     * @param plugins what else than the core can be configured
+     * @param environment the variables that <code>${NAME}</code> can refer to
+     * @param plugins the kinds of stores and the features, which add configuration keys
      */
     public static ConfigResult load(
             ConfigSources from, Overrides flags, Map<String, String> environment, Plugins plugins) {
@@ -74,11 +74,11 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads stores that are configured in no file.
+     * Parses store definitions from a JSON text instead of a file.
      *
      * @param text the value of the key {@code Stores}
-     * @param variables those that <code>${NAME}</code> can name, so that no password has to be in the text
-     * @throws IllegalArgumentException naming everything that is wrong
+     * @param variables the values for <code>${NAME}</code>, so that the text need not contain passwords
+     * @throws IllegalArgumentException listing all errors in the text
      */
     public static List<StoreConfig> stores(String text, Map<String, String> variables, Plugins plugins) {
         Context context = new Context(variables, null, ConfigKeys.CORE);
@@ -102,13 +102,16 @@ public final class ConfigLoader {
                 .collect(Collectors.joining("; ")));
     }
 
-    /** The {@code AccessFile} that a configuration names, be it there or not, and whatever else is wrong; null for none. */
+    /**
+     * Returns the path in {@code AccessFile}, or null if that key is not set. The file need not exist, and errors in
+     * the configuration are ignored.
+     */
     public static @Nullable Path accessFile(ConfigSources from, Map<String, String> environment) {
         Context context = new Context(environment, null, ConfigKeys.CORE);
         return Section.root(files(from, context), "", context).file(AccessSettings.FILE);
     }
 
-    /** The logins of a configuration and of its {@code AccessFile}, whatever else is wrong. */
+    /** Returns the logins of a configuration and its {@code AccessFile}, ignoring all errors in these files. */
     public static AccessSettings access(ConfigSources from, Map<String, String> environment) {
         Context context = new Context(environment, null, ConfigKeys.CORE);
         List<Json> sources = files(from, context);
@@ -116,13 +119,16 @@ public final class ConfigLoader {
         return AccessSettings.read(Section.root(sources, "", context));
     }
 
-    /** Where the node of a configuration can be reached from its own machine, whatever else is wrong or may not be read. */
+    /**
+     * Returns the settings that a local command needs to reach the node, even if the configuration is invalid or partly
+     * unreadable.
+     */
     public static LocalSettings local(ConfigSources from, Map<String, String> environment) {
         Context context = new Context(environment, from.stateDirectory(), ConfigKeys.CORE);
         List<Json> sources = files(from, context);
         String name = sources.isEmpty() ? "" : sources.getLast().place().source();
         List<Problem> unreadable = context.problems();
-        addAccessFile(sources, context); // it can have the certificate
+        addAccessFile(sources, context); // the access file can configure TLS
         Section root = Section.root(sources, name, context);
         String file = root.at("ListenPort").source();
         return new LocalSettings(
@@ -149,15 +155,15 @@ public final class ConfigLoader {
     }
 
     /**
-     * What a configuration is read from: its files, and the machine's place for the state of programs.
+     * The configuration files to read, and the default state directory of this machine.
      *
-     * @param files a later one overrides keys of an earlier one
-     * @param mustExist whether a missing file is an error, or passed over
-     * @param stateDirectory the {@code RaftDataDir} of a node whose configuration names none; null where it must name one
+     * @param files a later file overrides the keys of an earlier file
+     * @param mustExist true if a missing file is an error; false to skip it
+     * @param stateDirectory the default for {@code RaftDataDir}; null if that key is required
      */
     public record ConfigSources(
             List<Path> files, boolean mustExist, @Nullable Path stateDirectory) {
-        /** Where freno looks when it is told no file. */
+        /** The configuration files that freno reads if the command line names none. */
         public static final ConfigSources USUAL =
                 new ConfigSources(List.of(Path.of("/etc/freno.conf.json"), Path.of("conf/freno.conf.json")), false);
 
@@ -179,10 +185,10 @@ public final class ConfigLoader {
     }
 
     /**
-     * The flags that change configuration, each in place of the key of its name. They count before it is validated, so a flag can
-     * supply what the files lack. A flag that is null, empty, false or 0 changes nothing.
+     * The command-line flags that override configuration keys. Flags are applied before validation, so a flag can
+     * supply a key that the files lack. A flag that is null, empty, false or 0 has no effect.
      *
-     * @param raftNodes a comma list
+     * @param raftNodes the raft addresses, separated by commas
      */
     public record Overrides(
             @Nullable Integer httpPort,
@@ -192,7 +198,10 @@ public final class ConfigLoader {
             boolean forceLeadership) {
         public static final Overrides NONE = new Overrides(null, null, null, null, false);
 
-        /** Each flag as if it were a file of its own with one key. */
+        /**
+         * Converts each flag that is set into a JSON object with one key, so that it is merged like a configuration
+         * file.
+         */
         private List<Json> sources(Context context) {
             List<String> nodes = Stream.of(raftNodes == null ? new String[0] : raftNodes.split(","))
                     .map(String::strip)
@@ -214,7 +223,7 @@ public final class ConfigLoader {
         }
     }
 
-    /** What came of reading the configuration. Problems and warnings are ordered by source and line. */
+    /** The result of loading the configuration. Problems and warnings are ordered by file and line. */
     public sealed interface ConfigResult {
         List<Problem> warnings();
 
@@ -230,9 +239,9 @@ public final class ConfigLoader {
         }
 
         /**
-         * No configuration.
+         * The configuration has errors and cannot be used.
          *
-         * @param problems every reason, one or more
+         * @param problems all errors; at least one
          */
         record Invalid(List<Problem> problems, List<Problem> warnings) implements ConfigResult {
             public Invalid {
@@ -243,11 +252,11 @@ public final class ConfigLoader {
     }
 
     /**
-     * What of a node's configuration its own machine needs to reach it, as far as that can be read.
+     * The settings that a command needs to reach a node on the same machine, as far as the configuration is readable.
      *
-     * @param file names the port; null where no file could be read
-     * @param unreadable why a file could not be read; null where each could be
-     * @param dataDirectory null where none is named, and there is no usual one
+     * @param file the file that sets the port; null if no file could be read
+     * @param unreadable why a file could not be read; null if all files were read
+     * @param dataDirectory the state directory; null if none is configured and there is no default
      */
     public record LocalSettings(
             @Nullable Path file,
@@ -257,17 +266,18 @@ public final class ConfigLoader {
             @Nullable Path dataDirectory) {}
 
     /**
-     * By what one sees that a file has changed, without reading it. Links are followed: Kubernetes swaps one to change many files.
+     * The metadata that reveals a change of a file without reading its content. Symbolic links are followed, because
+     * Kubernetes updates mounted files by swapping a link.
      *
-     * @param readable whether this process may read it
-     * @param identity of the file that is meant at last, null where the system has none
+     * @param readable whether this process may read the file
+     * @param identity the file key (device and inode) of the link's target; null if the file system has none
      */
     public record FileStamp(
             long size,
             long modifiedMillis,
             boolean readable,
             @Nullable Object identity) {
-        /** What is there of these files; those that cannot be looked at are left out. */
+        /** Returns the size and modification time of each file, omitting files that are missing or inaccessible. */
         public static Map<Path, FileStamp> of(Collection<Path> files) {
             Map<Path, FileStamp> found = new HashMap<>();
             for (Path file : files) {
@@ -286,13 +296,13 @@ public final class ConfigLoader {
     }
 
     /**
-     * Whether a node runs what its files say.
+     * Reports whether the running node's configuration matches its configuration files.
      *
-     * @param files where it looks, be they there or not
-     * @param readMillis when it last read them, wall clock; 0 if it has not since its start
-     * @param sinceMillis from when on it does not run what they say, wall clock; null while it does
-     * @param refused why they cannot be used, so that it goes on as before; empty where they can
-     * @param afterRestart the keys that differ and take effect only when the node is started again
+     * @param files the paths that the node reads, including missing files
+     * @param readMillis the wall-clock time of the last reload; 0 if there was none since the start
+     * @param sinceMillis the wall-clock time since which the node differs from the files; null while they match
+     * @param refused the errors that made the node keep its previous configuration; empty if the files are valid
+     * @param afterRestart the changed keys that take effect only after a restart
      */
     public record ConfigStatus(
             List<Path> files,
@@ -306,15 +316,15 @@ public final class ConfigLoader {
             afterRestart = List.copyOf(afterRestart);
         }
 
-        /** Of a node that runs what it was started with. */
+        /** Returns the status of a node that has not reloaded its configuration since it started. */
         public static ConfigStatus started(List<Path> files) {
             return new ConfigStatus(files.stream().map(Path::toAbsolutePath).toList(), 0, null, List.of(), List.of());
         }
 
         public ConfigStatus read(long atMillis, List<String> nowRefused, List<String> nowAfterRestart) {
-            boolean isTrue = nowRefused.isEmpty() && nowAfterRestart.isEmpty();
-            boolean isNews = sinceMillis == null || (refused.isEmpty() && !nowRefused.isEmpty());
-            Long since = isTrue ? null : isNews ? Long.valueOf(atMillis) : sinceMillis;
+            boolean matchesFiles = nowRefused.isEmpty() && nowAfterRestart.isEmpty();
+            boolean isNewMismatch = sinceMillis == null || (refused.isEmpty() && !nowRefused.isEmpty());
+            Long since = matchesFiles ? null : isNewMismatch ? Long.valueOf(atMillis) : sinceMillis;
             return new ConfigStatus(files, atMillis, since, nowRefused, nowAfterRestart);
         }
     }

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class Context {
-    /** The longest text of a problem or warning, and the longest path; what is longer is cut. */
+    /** The maximum length of the message and of the key path in a configuration problem. Longer texts are truncated. */
     static final int MAX_LENGTH = 400;
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^}]*)}");
 
-    /** An account with its password in an address, as those of HAProxy may have it. */
+    /** Matches {@code user:password@} in a URL, such as the URL of an HAProxy statistics page. */
     private static final Pattern ACCOUNT = Pattern.compile("://[^/@:]*:[^/@$]+@");
 
     private final Map<String, String> environment;
@@ -42,7 +42,7 @@ final class Context {
     private final Set<Problem> warnings = new LinkedHashSet<>();
     private final Map<String, Object> untilRestart = new LinkedHashMap<>();
 
-    /** @param stateDirectory the {@code RaftDataDir} of a node that names none; null where it must name one */
+    /** @param stateDirectory the default for {@code RaftDataDir}; null if that key is required */
     Context(Map<String, String> environment, @Nullable Path stateDirectory, ConfigKeys keys) {
         this.keys = keys;
         this.live = keys.marked("live");
@@ -59,7 +59,7 @@ final class Context {
     }
 
     void problem(Place place, String text) {
-        Problem problem = tidy(place, text);
+        Problem problem = sanitize(place, text);
         if (!tolerated.contains(problem)) {
             problems.add(problem);
         }
@@ -67,7 +67,7 @@ final class Context {
 
     /** Warns that a store or a TLS setting has no effect. See {@link Problem#isIgnoredSetting}. */
     void ignored(Place place, String text) {
-        Problem warning = tidy(place, text);
+        Problem warning = sanitize(place, text);
         warnings.add(new Problem(warning.place(), warning.text(), true));
     }
 
@@ -91,7 +91,7 @@ final class Context {
     }
 
     void warning(Place place, String text) {
-        warnings.add(tidy(place, text));
+        warnings.add(sanitize(place, text));
     }
 
     List<Problem> problems() {
@@ -102,12 +102,12 @@ final class Context {
         return sorted(warnings);
     }
 
-    /** The values that were read of keys that count only from a start on, by their paths. */
+    /** Returns the values of the configuration keys that take effect only after a restart, by key path. */
     Map<String, Object> untilRestart() {
         return untilRestart;
     }
 
-    /** Keeps what was read of a key that counts only from a start on. */
+    /** Records a key's value if changing the key needs a restart, so that a reload can detect such a change. */
     void remember(String path, @Nullable Object value) {
         if (value != null && !path.startsWith("Stores") && !live.contains(path.split("\\.", 2)[0])) {
             untilRestart.put(path, value);
@@ -127,7 +127,7 @@ final class Context {
         for (MatchResult variable : VARIABLE.matcher(text).results().toList()) {
             String value = valueOf(variable);
             if (value == null) {
-                problem(place, notSet(variable));
+                problem(place, describeUnsetVariable(variable));
             } else if (value.endsWith("\n")) {
                 warning(
                         place,
@@ -137,7 +137,7 @@ final class Context {
         return VARIABLE.matcher(text).replaceAll(variable -> {
             String value = valueOf(variable);
             if (value == null) {
-                throw new IllegalArgumentException(notSet(variable));
+                throw new IllegalArgumentException(describeUnsetVariable(variable));
             }
             return Matcher.quoteReplacement(value);
         });
@@ -158,13 +158,13 @@ final class Context {
         return nameAndDefault.length == 2 && (value == null || value.isEmpty()) ? nameAndDefault[1] : value;
     }
 
-    private static String notSet(MatchResult variable) {
+    private static String describeUnsetVariable(MatchResult variable) {
         return Problem.VARIABLE + variable.group() + " is not set";
     }
 
-    /** Warns, once for each file, if everybody can read one that has a secret in it. */
+    /** Warns, once per file, if a configuration file that contains a secret is world-readable. */
     void warnOfSecretIn(String file) {
-        if (isOpenToAll(Path.of(file))) {
+        if (isWorldReadable(Path.of(file))) {
             warning(
                     new Place(file, 0, ""),
                     "everybody on this machine can read this file, and there is a password or another secret in it: chmod"
@@ -172,7 +172,7 @@ final class Context {
         }
     }
 
-    private static boolean isOpenToAll(Path file) {
+    private static boolean isWorldReadable(Path file) {
         try {
             Path real = file.toRealPath();
             boolean open = Files.getPosixFilePermissions(real).contains(OTHERS_READ);
@@ -185,7 +185,7 @@ final class Context {
         }
     }
 
-    /** Why a file cannot be read; where it is forbidden, to whom. */
+    /** Describes why a file cannot be read. If permission was denied, the text names the operating system user. */
     static String why(IOException failure) {
         return failure instanceof AccessDeniedException
                 ? Problem.FORBIDDEN + System.getProperty("user.name")
@@ -200,12 +200,12 @@ final class Context {
                 .toList();
     }
 
-    private static Problem tidy(Place place, String text) {
-        return new Problem(new Place(place.source(), place.line(), tidy(place.path())), tidy(text));
+    private static Problem sanitize(Place place, String text) {
+        return new Problem(new Place(place.source(), place.line(), sanitize(place.path())), sanitize(text));
     }
 
-    /** One line of bounded length, so that a hostile file cannot forge or flood a log. */
-    private static String tidy(String text) {
+    /** Reduces a text to one line of bounded length, so that a hostile file cannot forge or flood the log. */
+    private static String sanitize(String text) {
         String line = PlainText.line(text);
         return line.length() <= MAX_LENGTH ? line : line.substring(0, MAX_LENGTH) + "…";
     }

@@ -3,26 +3,29 @@ package dev.freno.server.config;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that only one feature understands, and how it reads them. Thread-safe. */
+/** Declares and reads the configuration keys of one feature, such as memcached or alerts. Thread-safe. */
 public interface FeatureKeys {
     /**
-     * Its lines of {@link ConfigKeys}, by the name of the table that they are in; with the path of its keys after a blank
-     * where the table is its own.
+     * Returns the feature's key descriptions in the format of {@link ConfigKeys}, by table name. The name of a new
+     * table is followed by a space and the JSON path of its keys.
      */
     default Map<String, String> keys() {
         return Map.of();
     }
 
     /**
-     * Reads the keys at the top level of the configuration. What is wrong with them is reported to the section.
+     * Reads the feature's top-level configuration keys, and reports errors to the section.
      *
-     * @return what {@link NodeConfig#settings} gives: null for nothing
+     * @return the value for {@link NodeConfig#settings}; null if the feature has no top-level settings
      */
     default @Nullable FeatureSettings read(Section root) {
         return null;
     }
 
-    /** The same for the keys of each store, and for {@link StoreConfig#settings}. Called for the section of a kind of stores, too. */
+    /**
+     * Reads the feature's keys of one store, for {@link StoreConfig#settings}. Also called for the defaults of all
+     * clusters, such as {@code Stores.MySQL}.
+     */
     default @Nullable FeatureSettings readStore(Section store) {
         return null;
     }

@@ -3,9 +3,9 @@ package dev.freno.server.config;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What a feature has read of a configuration. A record, so that equal configurations are equal. */
+/** The parsed configuration of one feature. Implementations are records, so that a reload can compare them. */
 public interface FeatureSettings {
-    /** The files that it writes where the configuration says. */
+    /** Returns the configured paths of the files that the feature writes. */
     default List<Path> writes() {
         return List.of();
     }

@@ -5,14 +5,14 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /**
- * What all nodes of a group know and nobody else: 32 random bytes. Never shown by {@link #toString}.
+ * The secret of 32 random bytes that all nodes of a group share. {@link #toString} never shows it.
  *
- * @param reveal the secret itself, as {@link #parse} reads it: 44 characters of base64
+ * @param reveal the secret as 44 characters of base64, which {@link #parse} accepts
  */
 public record GroupSecret(String reveal) {
     public static final int LENGTH = 32;
 
-    /** What an operator does who has none yet, as a sentence. */
+    /** The instructions that error messages give to an operator who has not configured a {@code GroupSecret}. */
     public static final String HOW_TO_ADD =
             "Add \"GroupSecret\": \"${FRENO_GROUP_SECRET}\" on all nodes, and set that variable to what 'freno group"
                     + " secret' prints, the same for all";
@@ -22,9 +22,10 @@ public record GroupSecret(String reveal) {
     }
 
     /**
-     * Reads it as {@code freno group secret} and {@code openssl rand} print it: base64 or hex, blanks ignored.
+     * Parses a secret in base64 or hex, as {@code freno group secret} and {@code openssl rand} print it. Whitespace is
+     * ignored.
      *
-     * @throws IllegalArgumentException if it is anything else; the message does not show it
+     * @throws IllegalArgumentException if the text is not 32 encoded bytes; the message does not quote the text
      */
     public static GroupSecret parse(String text) {
         String plain = text.replaceAll("\\s", "");

@@ -13,9 +13,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How a node shares leadership and rules. A MySQL backend wins over raft; the keys of the other kind need only have their types. */
+/**
+ * Configures how freno nodes elect a leader and share rules. A MySQL backend takes precedence over raft; the keys of
+ * the unused alternative are only type-checked.
+ */
 public sealed interface GroupSettings {
-    /** Whether only its own machine reaches this host, for sure. Names other than {@code localhost} are not looked up: they may change. */
+    /**
+     * Returns true for {@code localhost} and loopback addresses. Other host names are not resolved, because their
+     * addresses may change.
+     */
     public static boolean isLoopback(String host) {
         try {
             return host.equalsIgnoreCase("localhost")
@@ -25,19 +31,21 @@ public sealed interface GroupSettings {
         }
     }
 
-    /** Whether this node answers as leader whatever the group says: an emergency switch. */
+    /**
+     * Returns true if the emergency switch {@code ForceLeadership} makes this node act as leader without an election.
+     */
     boolean forceLeadership();
 
     /**
-     * What the nodes prove to each other that they belong together by. None, one, or two while it is being changed: then a
-     * node proves itself by both, since another may know only one of them, and accepts a proof by either.
+     * Returns the secrets with which the nodes authenticate each other: none, one, or two during a rotation. With two
+     * secrets, a node sends a proof for both and accepts a proof for either, because a peer may have only one of them.
      */
     List<GroupSecret> secrets();
 
     static GroupSettings read(Section root, NodeConfig.Identity identity) {
         String host = root.text("BackendMySQLHost");
         Json named = root.find("BackendMySQLHost");
-        // One that cannot be read is a problem by itself, and no reason to ask for the keys of raft.
+        // An invalid BackendMySQLHost is already reported, and must not cause further errors about missing raft keys.
         boolean isRaft = host.isEmpty() && (named == null || named.read(Json::text) != null);
         List<GroupSecret> secrets = root.read("GroupSecret", GroupSettings::secrets, List.of());
         GroupSettings backend = MySqlBackend.read(root, host, identity, secrets);
@@ -63,7 +71,9 @@ public sealed interface GroupSettings {
         return secrets;
     }
 
-    /** A single node whose rules end with its process. No file configures this: see {@link ConfigLoader#inMemory}. */
+    /**
+     * A single node that keeps its rules only in memory. No file can configure it: see {@link ConfigLoader#inMemory}.
+     */
     record InMemory() implements GroupSettings {
         @Override
         public boolean forceLeadership() {
@@ -77,11 +87,11 @@ public sealed interface GroupSettings {
     }
 
     /**
-     * A group by raft.
+     * The settings of a group of nodes that uses raft.
      *
      * @param bind this node's raft address, {@code host:port}, which is also its name in the group
-     * @param nodes all members as {@code host:port}, this one among them; a group of one has only this one
-     * @param tls own certificates for the raft port, null where there are none; then the secrets protect it, if there are any
+     * @param nodes all members as {@code host:port}, including this node
+     * @param tls the operator's certificates for the raft port; if null, the secrets, if any, protect the port
      */
     record Raft(
             String bind,
@@ -92,7 +102,7 @@ public sealed interface GroupSettings {
             List<GroupSecret> secrets,
             boolean insecure)
             implements GroupSettings {
-        /** More members make a group slower, not safer. */
+        /** The maximum size of a raft group. More members would make the group slower, but not safer. */
         static final int MAX_NODES = 15;
 
         private static final Pattern HAS_PORT = Pattern.compile("\\s*(\\[[^\\]]*]|[^:]*):[^:\\]]*");
@@ -102,14 +112,14 @@ public sealed interface GroupSettings {
             secrets = List.copyOf(secrets);
         }
 
-        /** A group whose nodes talk in the clear. */
+        /** Creates the settings of a raft group with unencrypted connections. */
         public Raft(String bind, List<String> nodes, Path dataDir, boolean forceLeadership) {
             this(bind, nodes, dataDir, forceLeadership, null, List.of(), false);
         }
 
-        /** Whether it is needed or not, so that wrong types are found; only problems of meaning depend on it. */
+        /** Reads the raft keys. Their types are always checked, but their consistency only if the node uses raft. */
         private static Raft read(Section root, boolean needed, List<GroupSecret> secrets) {
-            // A wrong port is a problem by itself: that addresses lack one would be another only by that.
+            // An invalid DefaultRaftPort is already reported. Use 1, to avoid a second error for each address.
             int defaultPort = Math.max(root.integer("DefaultRaftPort"), root.isSet("DefaultRaftPort") ? 1 : 0);
             Function<String, String> member = text -> {
                 if (needed && defaultPort == 0 && !HAS_PORT.matcher(text).matches()) {
@@ -161,7 +171,7 @@ public sealed interface GroupSettings {
                 String both = "RaftBind is " + bind + ", the nodes are " + String.join(", ", nodes);
                 root.problem("RaftNodes", "this node is not among them: " + both);
             }
-            // A port that others can reach lets in nobody else, unless somebody has said that it may.
+            // A raft port that other machines can reach must be authenticated, unless RaftInsecure is set.
             if (insecure
                     || Stream.concat(Stream.of(bind), nodes.stream())
                             .allMatch(node ->
@@ -178,21 +188,21 @@ public sealed interface GroupSettings {
         }
 
         /**
-         * Whether the raft port is for this machine only, whatever the node's name is: nothing protects it, nobody has
-         * demanded it open, and a node that is alone needs it for its operator at most.
+         * Returns true if the raft port should listen only on loopback, whatever {@code RaftBind} is: the node is the
+         * only member, the port has neither TLS nor a secret, and {@code RaftInsecure} is not set.
          */
         public boolean staysLocal() {
             return nodes.size() == 1 && tls == null && secrets.isEmpty() && !insecure;
         }
     }
 
-    /** TLS between the nodes of a raft group, by PEM files. The key is in PKCS #8 without a password. */
+    /** The PEM files for TLS between the nodes of a raft group. The key is in PKCS #8, without a password. */
     record RaftTls(Path certificate, Path key, Path ca, boolean mutual) {
         /**
-         * Null if there is none, or if it is wrong, which is then a problem. One without files is wrong, too: its author expects
-         * encrypted connections.
+         * Reads {@code RaftTLS}. Returns null if it is absent, or after reporting a missing key. A section without
+         * files is an error, because its author expects encrypted connections.
          *
-         * @param needed whether the node uses it; only then are the files read
+         * @param needed whether the node uses raft; only then are the PEM files parsed
          */
         private static @Nullable RaftTls read(Section root, boolean needed) {
             if (root.find("RaftTLS") == null) {
@@ -223,7 +233,7 @@ public sealed interface GroupSettings {
         }
     }
 
-    /** A group by a lease row in a MySQL backend. */
+    /** The settings of a group of nodes that elects its leader through a lease row in a MySQL database. */
     record MySqlBackend(
             String host,
             int port,
@@ -235,7 +245,7 @@ public sealed interface GroupSettings {
             boolean forceLeadership,
             List<GroupSecret> secrets)
             implements GroupSettings {
-        /** What the backend's tables hold of a domain's name. */
+        /** The maximum length of a domain name, set by the column width in the tables of the MySQL backend. */
         private static final int MAX_DOMAIN = 32;
 
         public MySqlBackend {

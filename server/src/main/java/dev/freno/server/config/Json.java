@@ -15,12 +15,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON value on its way to a type, which knows where it stands. What cannot be converted is an {@link IllegalArgumentException}, which
- * {@link #read} turns into a problem. Immutable.
+ * A JSON value of the configuration, with its file, line and key path. A failed conversion throws an
+ * {@link IllegalArgumentException}, which {@link #read} reports as a problem. Immutable.
  *
- * @param name of a member of an object; else empty
- * @param type what it begins with
- * @param literal as it was written, a text without its quotes; it may be a password
+ * @param name the key, if this value is a member of an object; otherwise empty
+ * @param type the first token of the value
+ * @param literal the value as written, without the quotes of a string; may be a password
  * @param parts the members of an object, or the items of a list
  */
 record Json(Context context, String name, Place place, JsonToken type, String literal, List<Json> parts) {
@@ -29,10 +29,10 @@ record Json(Context context, String name, Place place, JsonToken type, String li
             Pattern.compile("-?(\\d{1,30}(\\.\\d{1,30})?|\\.\\d{1,30})([eE][-+]?\\d{1,3})?");
     private static final Pattern DURATION = Pattern.compile("(?i)(\\d{1,12}(?:\\.\\d{1,9})?) ?(ms|s|sec|m|min|h)");
 
-    /** How a shell names a variable, which people expect to work here. */
+    /** Matches {@code $NAME} without braces, which users expect to be expanded as in a shell, but which is not. */
     private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$[A-Z][A-Z0-9]*(_[A-Z0-9]+)+");
 
-    /** A value that is in no file: a text, a number, a boolean, or a list of texts. */
+    /** Wraps a string, integer, boolean or list of strings that comes from a flag instead of a file. */
     static Json of(Context context, Place place, Object value) {
         List<Json> parts = value instanceof List<?> list
                 ? list.stream().map(item -> of(context, place, item)).toList()
@@ -47,18 +47,18 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         return new Json(context, "", place, type, value.toString(), parts);
     }
 
-    /** The same at other keys. */
+    /** Returns a copy of this value with another key path, keeping its file and line. */
     Json at(Place other) {
         return new Json(context, name, new Place(place.source(), place.line(), other.path()), type, literal, parts);
     }
 
-    /** An object with only this in it. */
+    /** Returns a JSON object that has this value as its only member. */
     Json as(String key) {
         Json member = new Json(context, key, place, type, literal, parts);
         return new Json(context, name, place, JsonToken.START_OBJECT, "", List.of(member));
     }
 
-    /** The same object with other members. */
+    /** Returns a copy of this JSON object with other members. */
     Json withParts(List<Json> members) {
         return new Json(context, name, place, type, literal, members);
     }
@@ -79,7 +79,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         return type == JsonToken.VALUE_NULL;
     }
 
-    /** What it is, for an error that must not show the value itself. */
+    /** Names the JSON type, for error messages that must not show the value itself. */
     private String kind() {
         return switch (type) {
             case START_OBJECT -> "an object";
@@ -91,7 +91,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         };
     }
 
-    /** Whether it says nothing: an empty text, list or object, 0, false or null. */
+    /** Returns true for an empty string or list, 0, false, null, and an object that contains only such values. */
     boolean isEmpty() {
         return switch (type) {
             case START_OBJECT -> parts.stream().allMatch(Json::isEmpty);
@@ -105,7 +105,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
     IllegalArgumentException isNot(String expected) {
         String shown = !isText()
                 ? type.isScalarValue() ? literal : kind()
-                // It may have a password.
+                // A URL may contain a password.
                 : literal.contains("://") ? "a URL" : "\"" + literal + "\"";
         // The variable's value is not shown: a wrong name can lead to a password.
         String remark = hasVariable() && !expected.contains("list") && !expected.contains("object")
@@ -114,7 +114,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         return new IllegalArgumentException("expected " + expected + ", found " + shown + remark);
     }
 
-    /** What the reader makes of it; null where it refuses, which is then a problem. */
+    /** Converts this value with the reader. If the reader rejects the value, reports a problem and returns null. */
     <T> @Nullable T read(Function<Json, @Nullable T> reader) {
         try {
             return reader.apply(this);
@@ -124,7 +124,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         }
     }
 
-    /** With its variables replaced, and without blanks around it, which nobody means and nobody sees. */
+    /** Returns the string with environment variables expanded and surrounding whitespace removed. */
     String text() {
         if (!isText()) {
             throw isNot("a string");
@@ -176,7 +176,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         if (value < min) {
             throw new IllegalArgumentException(digits + " is less than " + (long) min);
         }
-        return value + 0.0; // turns a negative zero into a plain one
+        return value + 0.0; // turns -0.0 into 0.0
     }
 
     /** Whether this is a text with a unit of time, such as {@code "1s"}. */
@@ -222,7 +222,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         return word.equals("true");
     }
 
-    /** The entries of a list, each with its own place. */
+    /** Returns the items of a JSON list, each with its index in its key path. */
     List<Json> items() {
         if (!isList()) {
             throw isNot("a list of strings");
@@ -232,7 +232,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
                 .toList();
     }
 
-    /** The entries of a list that the parser takes. */
+    /** Parses each string of a JSON list. An item that the parser rejects is reported and omitted. */
     <T> List<T> items(Function<String, T> parser) {
         return items().stream()
                 .map(item -> item.<T>read(text -> parser.apply(text.text())))
@@ -240,7 +240,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
                 .toList();
     }
 
-    /** The values of an object, each with its own place. */
+    /** Returns the members of a JSON object, each with its own key path. */
     List<Json> members() {
         if (!isObject()) {
             throw isNot("an object");
@@ -248,7 +248,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         return parts.stream().map(part -> part.at(place.key(part.name))).toList();
     }
 
-    /** Without the value, which may be a password. */
+    /** Omits the JSON value, because it may be a password. */
     @Override
     public String toString() {
         return place + ": " + kind();

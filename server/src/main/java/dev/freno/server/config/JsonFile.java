@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class JsonFile {
     static final int MAX_BYTES = 16 << 20;
 
-    /** The longest text in any JSON, in characters. */
+    /** The maximum length of a JSON string, in characters. */
     public static final int MAX_TEXT = 64 << 10;
 
-    /** How deep objects and lists may be nested in it. */
+    /** The maximum nesting depth of JSON objects and lists. */
     public static final int MAX_DEPTH = 64;
 
     private static final JsonFactory FACTORY = bounded()
@@ -78,11 +78,11 @@ public final class JsonFile {
     static @Nullable Json parse(byte[] bytes, Place place, Context context) throws IOException {
         try (JsonParser parser = FACTORY.createParser(bytes)) {
             JsonFile reading = new JsonFile(parser, context);
-            Json content = reading.next() == null ? null : reading.value("", place);
+            Json content = reading.next() == null ? null : reading.parseValue("", place);
             if (content != null && content.isObject() && reading.next() == null) {
                 return content;
             }
-            context.problem(at(place, parser.currentTokenLocation()), "not one JSON object");
+            context.problem(placeAtLine(place, parser.currentTokenLocation()), "not one JSON object");
         } catch (JacksonException broken) {
             SyntaxError error = SyntaxError.of(bytes, broken, FACTORY);
             String position = error.line() == 0 ? "" : " in line " + error.line() + ", column " + error.column();
@@ -92,12 +92,12 @@ public final class JsonFile {
         return null;
     }
 
-    private static Place at(Place place, @Nullable JsonLocation where) {
+    private static Place placeAtLine(Place place, @Nullable JsonLocation where) {
         return where == null ? place : new Place(place.source(), Math.max(0, where.getLineNr()), "");
     }
 
-    /** The value that begins with the current token. */
-    private Json value(String name, Place place) throws IOException {
+    /** Parses the JSON value that begins at the parser's current token. */
+    private Json parseValue(String name, Place place) throws IOException {
         JsonToken type = parser.currentToken();
         String literal = type.isScalarValue() ? parser.getText() : "";
         List<Json> parts = new ArrayList<>();
@@ -107,7 +107,7 @@ public final class JsonFile {
             if (type == JsonToken.START_OBJECT) {
                 next();
             }
-            parts.add(value(key, at));
+            parts.add(parseValue(key, at));
         }
         return new Json(context, name, place, type, literal, parts);
     }

@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything a node is told at start.
+ * The complete, validated configuration of a freno node.
  *
  * @param stores ordered by key
- * @param defaultThrottleTtl how long a throttle without a TTL lasts; zero is for ever
- * @param stateDirectory where the node keeps what it knows; the group, where it has files, too. It and all above it may be missing; null
- *     for nowhere but in memory
- * @param keptPast for how long what happened and how it was is kept; zero for not at all
+ * @param defaultThrottleTtl how long a throttle without a TTL lasts; zero means forever
+ * @param stateDirectory the directory for the node's data, including the raft log. The directory and its parents need
+ *     not exist; null to keep everything in memory
+ * @param keptPast how long events and metric history are retained ({@code HistoryHours})
  * @param features the settings of features, see {@link #settings}
- * @param untilRestart all values that take effect only when a node starts, by the paths of their keys
+ * @param untilRestart the values of all keys that take effect only after a restart, by key path
  */
 public record NodeConfig(
         int listenPort,
@@ -57,12 +57,14 @@ public record NodeConfig(
     static NodeConfig read(Section root, Plugins plugins, BiFunction<Section, Identity, GroupSettings> groupReader) {
         int port = root.integer("ListenPort");
         Identity identity = Identity.read(root);
-        root.flag("EnableProfiling"); // without effect, but it has a type
+        root.flag("EnableProfiling"); // has no effect, but is type-checked
         return new NodeConfig(
                 port,
-                root.maybe("HttpAdvertise", text -> reachable(InstanceKey.parse(text, Math.max(1, port)))),
+                root.maybe(
+                        "HttpAdvertise", text -> requireReachableAddress(InstanceKey.parse(text, Math.max(1, port)))),
                 WebSettings.read(root),
-                new BrowserSettings(Set.copyOf(root.items("Hosts", NodeConfig::hostAlone)), root.flag("MutatingGet")),
+                new BrowserSettings(
+                        Set.copyOf(root.items("Hosts", NodeConfig::parseHostWithoutPort)), root.flag("MutatingGet")),
                 AccessSettings.read(root),
                 new TrustedProxies(root.items("TrustedProxies", Network::parse)),
                 identity,
@@ -97,13 +99,13 @@ public record NodeConfig(
                 untilRestart);
     }
 
-    /** The settings of a feature, by their type. */
+    /** Returns the settings of the feature that uses this settings class. */
     public <T> T settings(Class<T> type) {
         return Plugins.find(features, type);
     }
 
-    /** A node that asked the leader at an address of all interfaces would ask itself. */
-    private static InstanceKey reachable(InstanceKey address) {
+    /** Rejects a wildcard such as 0.0.0.0 as advertised address: a follower would forward requests to itself. */
+    private static InstanceKey requireReachableAddress(InstanceKey address) {
         if (isEveryInterface(address.host())) {
             throw new IllegalArgumentException(
                     "'" + address + "' is where to listen on all interfaces, and nothing that other nodes can reach");
@@ -115,20 +117,20 @@ public record NodeConfig(
         return Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0").contains(host);
     }
 
-    private static String hostAlone(String text) {
+    private static String parseHostWithoutPort(String text) {
         if (!InstanceKey.parse(text, 1).host().equals(text)) {
             throw new IllegalArgumentException("'" + text + "' is not a host name alone: it counts with any port");
         }
         return text.toLowerCase(Locale.ROOT);
     }
 
-    /** Null where none is named and there is no usual place. */
+    /** Returns {@code RaftDataDir} or the machine's default state directory, or null if there is neither. */
     static @Nullable Path stateDirectory(Section root) {
         Path configured = root.path("RaftDataDir");
         return configured == null ? root.context().stateDirectory() : configured;
     }
 
-    /** The keys that differ from those that a node was started with, and that it can follow only when it is started again. */
+    /** Returns the keys that have changed since the node started, and that take effect only after a restart. */
     public List<String> waitingForRestart(NodeConfig started) {
         return Stream.concat(untilRestart.keySet().stream(), started.untilRestart.keySet().stream())
                 .filter(path -> !Objects.equals(untilRestart.get(path), started.untilRestart.get(path)))
@@ -137,12 +139,12 @@ public record NodeConfig(
                 .toList();
     }
 
-    /** What an operator should know where whoever reaches this node from elsewhere may give commands; null where that is not so. */
+    /** Returns a warning if anonymous clients on other machines may throttle apps and skip hosts; otherwise null. */
     public @Nullable String openAccess() {
         return openAccess(access.anonymous());
     }
 
-    /** The same after a change of what everybody may do. */
+    /** Returns a warning if this level for anonymous clients would let other machines give commands; otherwise null. */
     public @Nullable String openAccess(AccessLevel anonymous) {
         return anonymous.compareTo(AccessLevel.OPERATE) < 0 || GroupSettings.isLoopback(web.host())
                 ? null
@@ -151,19 +153,19 @@ public record NodeConfig(
     }
 
     /**
-     * How HTTP is served, besides its port.
+     * The listen address and the TLS settings of the HTTP server.
      *
-     * @param tls null for HTTP in the clear
+     * @param tls null for plain HTTP
      */
     public record WebSettings(String host, @Nullable WebTls tls) {
-        /** As the original does it: in the clear, on all interfaces. */
+        /** Plain HTTP on all interfaces, as in the original freno. */
         public static final WebSettings DEFAULT = new WebSettings("", null);
 
         static WebSettings read(Section root) {
             return new WebSettings(root.text("ListenHost"), WebTls.read(root));
         }
 
-        /** What URLs begin with, for clients on this machine; with a host that is none, one that cannot be asked. */
+        /** Returns the node's base URL for clients on the same machine. The URL is invalid if {@code ListenHost} is. */
         public String localUrl(int port) {
             boolean isAnywhere = host.isEmpty() || isEveryInterface(host);
             String shown = host.contains(":") ? "[" + host + "]" : host;
@@ -172,19 +174,19 @@ public record NodeConfig(
     }
 
     /**
-     * What keeps other web sites from using the browsers of people who can reach a node.
+     * The defenses against cross-site requests and DNS rebinding through the browser of a user who can reach the node.
      *
-     * @param hosts the names under which clients know the node, in lower case and without ports; empty where any name is fine
+     * @param hosts the allowed names in the {@code Host} header, in lower case and without ports; empty to allow all
      */
     public record BrowserSettings(Set<String> hosts, boolean mutatingGet) {
-        /** As the original does it. */
+        /** Accepts every host name, and commands sent with GET, as the original freno does. */
         public static final BrowserSettings DEFAULT = new BrowserSettings(Set.of(), true);
     }
 
     /**
-     * Where a node belongs. Each of these may be empty but the domain.
+     * The data center, environment and domains of a node. All values except the domain may be empty.
      *
-     * @param domain the group's name; where not configured, {@code <dataCenter>:<environment>}
+     * @param domain the name of the node's group; by default {@code <dataCenter>:<environment>}
      */
     public record Identity(String dataCenter, String environment, String domain, String shareDomain) {
         private static Identity read(Section root) {
@@ -196,14 +198,14 @@ public record NodeConfig(
         }
     }
 
-    /** What a node does while another one leads. */
+    /** The probe interval and the handling of requests while this node is a follower. */
     public record Following(Duration probeInterval, FollowerRequests requests) {}
 
-    /** What a node that does not lead does with checks and commands. */
+    /** Selects how a follower node handles checks and commands. */
     public enum FollowerRequests {
-        /** Asks the leader, and passes its answer on. */
+        /** Forwards the request to the leader, and returns the leader's response. */
         FORWARD,
-        /** Says that it does not lead. */
+        /** Refuses the request, because this node is not the leader. */
         REFUSE
     }
 }

@@ -12,28 +12,37 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tells what a file that was written for the original means here, where that is something else, and what is not used. Says
- * nothing of a file that has a key which the original does not know, or lacks what it needs: that one was written for this freno.
+ * Produces migration notes for a configuration file of the original freno: which keys behave differently here, and
+ * which are unused. A file gets no notes if it has a key that the original lacks, or lacks a key that the original
+ * requires, because such a file was written for this freno.
  */
 public final class OriginalNotes {
-    /** What a cluster takes from the settings for all where it says nothing; in the original also where it says 0. */
+    /**
+     * The keys that a cluster inherits from {@code Stores.MySQL} if it omits them. The original freno also inherits
+     * them if the cluster sets 0 or an empty value.
+     */
     private static final List<String> INHERITED = keys("User Password MetricQuery CacheMillis ThrottleThreshold Port"
             + " IgnoreHostsCount IgnoreHostsThreshold HttpCheckPort HttpCheckPath IgnoreHosts");
 
-    /** What begins otherwise is the name of a query, which only this freno knows. */
+    /**
+     * Matches a {@code MetricQuery} that is SQL or empty. Any other value is a named query, which the original freno
+     * lacks.
+     */
     private static final Pattern SQL = Pattern.compile("(?is)\\s*(select|show|with)\\s.*|\\s*");
 
-    /** Where the original replaces variables, other than in place. */
+    /**
+     * The keys in which the original freno replaces the whole value by an environment variable, not just the reference.
+     */
     private static final List<String> WITH_VARIABLES = keys("User Password DataCenter Environment Domain ShareDomain"
             + " BackendMySQLHost BackendMySQLSchema BackendMySQLUser BackendMySQLPassword");
 
     private static final Pattern VARIABLE_IN_TEXT = Pattern.compile("(?s).+\\$\\{.*?}.*|.*\\$\\{.*?}.+");
 
-    /** What only this freno knows, in lower case. */
-    private final Set<String> ours;
+    /** The lower-case names of the configuration keys that the original freno does not have. */
+    private final Set<String> newKeys;
 
     private OriginalNotes(ConfigKeys known) {
-        this.ours = Stream.concat(
+        this.newKeys = Stream.concat(
                         known.tables().stream()
                                 .flatMap(table -> table.keys().stream())
                                 .filter(key -> !key.marks().contains("original"))
@@ -47,7 +56,9 @@ public final class OriginalNotes {
         return List.of(names.split(" ", -1));
     }
 
-    /** Reads files that can be loaded; one sentence for each difference, by file and line. */
+    /**
+     * Returns one note for each difference from the original freno, ordered by file and line. The files must be valid.
+     */
     public static List<Problem> of(ConfigSources sources, Plugins plugins) {
         ConfigKeys known = new ConfigKeys(plugins.features());
         Context notes = new Context(Map.of(), null, known);
@@ -58,7 +69,7 @@ public final class OriginalNotes {
                 reader.read(Section.root(List.of(source), source.place().source(), notes));
             }
         }
-        // What has no meaning was told when the files were loaded.
+        // Warnings about null values were already reported when the files were loaded.
         return notes.warnings().stream()
                 .filter(note -> !note.text().equals(Section.NULL))
                 .toList();
@@ -72,8 +83,8 @@ public final class OriginalNotes {
                 && isOriginal(all)
                 && clusters.stream().allMatch(cluster -> isOriginal(cluster))) {
             readNode(root);
-            noteVariables(root);
-            noteVariables(all);
+            warnOfEmbeddedVariables(root);
+            warnOfEmbeddedVariables(all);
             if (!clusters.isEmpty()) {
                 all.warning(
                         "Clusters",
@@ -84,10 +95,10 @@ public final class OriginalNotes {
         }
     }
 
-    /** Whether it has no key that the original does not know, and no query by name. */
+    /** Returns true if a section uses only keys of the original freno, and no named query. */
     private boolean isOriginal(Section section) {
         Json query = section.find("MetricQuery");
-        return section.names().stream().noneMatch(ours::contains)
+        return section.names().stream().noneMatch(newKeys::contains)
                 && (query == null
                         || !query.isText()
                         || SQL.matcher(query.literal()).matches());
@@ -114,27 +125,30 @@ public final class OriginalNotes {
                     "DefaultThrottleTTLMinutes",
                     "throttles without a time end after an hour; in the original they stay, as here with 0");
         }
-        note(root, "MemcacheServers", "while both run, both write the same keys, unless one has another MemcachePath");
-        note(root, "Dbyaml", "is not read: write the clusters that this file names into Stores.MySQL.Clusters");
-        note(root, "EnableProfiling", "is not used: there are no profiling routes");
+        warnIfSet(
+                root,
+                "MemcacheServers",
+                "while both run, both write the same keys, unless one has another MemcachePath");
+        warnIfSet(root, "Dbyaml", "is not read: write the clusters that this file names into Stores.MySQL.Clusters");
+        warnIfSet(root, "EnableProfiling", "is not used: there are no profiling routes");
     }
 
-    private static void note(Section section, String key, String text) {
+    private static void warnIfSet(Section section, String key, String text) {
         if (section.isSet(key)) {
             section.warning(key, text);
         }
     }
 
     private static void readCluster(Section cluster, Section all) {
-        noteVariables(cluster);
-        noteVariables(cluster.section("ProxySQLSettings"));
+        warnOfEmbeddedVariables(cluster);
+        warnOfEmbeddedVariables(cluster.section("ProxySQLSettings"));
         for (String key : INHERITED) {
             if (cluster.find(key) != null && !cluster.isSet(key) && all.isSet(key)) {
                 cluster.warning(key, "counts as it stands; in the original it means what Stores.MySQL says");
             }
         }
         if (cluster.isSet("StaticHostsSettings")) {
-            note(
+            warnIfSet(
                     cluster.isSet("IgnoreHostsCount") ? cluster : all,
                     "IgnoreHostsCount",
                     "also counts for static hosts, where it has no effect in the original before 2026");
@@ -145,17 +159,17 @@ public final class OriginalNotes {
                     "is not set: the lag is told by the primary's position, and a host that has lost its replication has"
                             + " writes refused; in the original its lag is 0");
         }
-        note(
+        warnIfSet(
                 cluster,
                 "RecoveryDurationMillis",
                 "holds only a cluster that was seen to refuse; the original holds each one after a start, too");
-        note(
+        warnIfSet(
                 cluster,
                 "HAProxySettings",
                 "with all servers out of service, writes are refused; the original goes by the last ones known");
     }
 
-    private static void noteVariables(Section section) {
+    private static void warnOfEmbeddedVariables(Section section) {
         for (String key : WITH_VARIABLES) {
             Json value = section.find(key);
             if (value != null && VARIABLE_IN_TEXT.matcher(value.literal()).matches()) {

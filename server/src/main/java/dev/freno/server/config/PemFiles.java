@@ -28,7 +28,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Certificates and keys in PEM files. Messages name the file, and never show what is in it. */
+/** Reads certificates and private keys from PEM files. Error messages name the file, but never show its content. */
 public final class PemFiles {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----", Pattern.DOTALL);
@@ -36,7 +36,7 @@ public final class PemFiles {
     private static final Pattern ANY_KEY = Pattern.compile(
             "-----BEGIN ([A-Z ]*PRIVATE KEY|EC PARAMETERS)-----.*?-----END \\1-----\\R?", Pattern.DOTALL);
 
-    /** The kinds of keys that TLS can sign with, and how. */
+    /** The signature algorithm for each supported type of TLS key. */
     private static final Map<String, String> SIGNATURES =
             Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
 
@@ -45,12 +45,12 @@ public final class PemFiles {
 
     private PemFiles() {}
 
-    /** Reads PEM files. */
+    /** An action that reads PEM files, run by {@link #check} to validate them. */
     interface Reader {
         Object read() throws PemException;
     }
 
-    /** Reads files that a configuration names. If they cannot be used, that is a problem of this key. */
+    /** Reads the PEM files that a configuration key names, and reports a failure as a problem of that key. */
     static void check(Section section, String key, Reader files) {
         try {
             files.read();
@@ -60,9 +60,9 @@ public final class PemFiles {
     }
 
     /**
-     * What shows a certificate.
+     * Creates a key manager that presents the certificate in a PEM file.
      *
-     * @throws PemException if a file cannot be used, or the key is not the certificate's
+     * @throws PemException if a file cannot be used, or the private key does not match the certificate
      */
     public static X509KeyManager keys(Path certificate, Path key) throws PemException {
         List<Certificate> chain = certificates(certificate);
@@ -78,7 +78,7 @@ public final class PemFiles {
         }
     }
 
-    /** What shows a certificate that is in no file. */
+    /** Creates a key manager that presents a certificate chain held in memory. */
     public static X509KeyManager keys(PrivateKey key, Certificate... chain)
             throws GeneralSecurityException, IOException {
         KeyStore store = emptyStore();
@@ -89,7 +89,7 @@ public final class PemFiles {
     }
 
     /**
-     * What believes certificates that these authorities have signed.
+     * Creates a trust manager that accepts certificates signed by the CAs in a PEM file.
      *
      * @throws PemException if the file cannot be used
      */
@@ -106,7 +106,7 @@ public final class PemFiles {
         }
     }
 
-    /** What believes certificates that the JVM's own authorities have signed. */
+    /** Creates a trust manager that accepts certificates signed by the JVM's default CAs. */
     public static X509ExtendedTrustManager trustOfTheJvm() {
         try {
             return trust((KeyStore) null);
@@ -128,7 +128,7 @@ public final class PemFiles {
     }
 
     /**
-     * When the first of the certificates in a file expires.
+     * Returns the earliest expiry time of the certificates in a PEM file.
      *
      * @throws PemException if the file cannot be used
      */
@@ -141,7 +141,7 @@ public final class PemFiles {
     }
 
     /**
-     * The certificates in a file, in their order; at least one.
+     * Returns the certificates in a PEM file, in file order; at least one.
      *
      * @throws PemException if the file cannot be used
      */
@@ -173,13 +173,13 @@ public final class PemFiles {
                 byte[] bytes = Base64.getMimeDecoder().decode(pem.group(1));
                 return KeyFactory.getInstance(kind).generatePrivate(new PKCS8EncodedKeySpec(bytes));
             } catch (IllegalArgumentException | GeneralSecurityException ofAnotherKind) {
-                // The next one may read it.
+                // Try the next key algorithm.
             }
         }
         throw new PemException(file + " holds a private key that is damaged, or neither RSA, EC nor EdDSA");
     }
 
-    /** Whether the private key is the one for the public key. */
+    /** Returns true if the public key and the private key form a key pair. */
     public static boolean belongTogether(PublicKey publicKey, PrivateKey privateKey) throws GeneralSecurityException {
         String algorithm = SIGNATURES.get(publicKey.getAlgorithm());
         if (algorithm == null || !publicKey.getAlgorithm().equals(privateKey.getAlgorithm())) {
@@ -203,7 +203,7 @@ public final class PemFiles {
         }
     }
 
-    /** A file with a certificate or a key cannot be used. The message names the file, and shows nothing of what is in it. */
+    /** Thrown if a certificate or key file cannot be used. The message names the file, but never shows its content. */
     public static final class PemException extends Exception {
         PemException(String message) {
             super(message);

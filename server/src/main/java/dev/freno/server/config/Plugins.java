@@ -5,26 +5,26 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the core does not know, and what can be configured all the same. */
+/** The kinds of stores and the features, which add their own keys to the configuration. */
 public record Plugins(List<StoreKind> kinds, List<FeatureKeys> features) {
     public Plugins {
         kinds = List.copyOf(kinds);
         features = List.copyOf(features);
     }
 
-    /** The settings of all features that have any. */
+    /** Reads the settings of each feature, omitting features that have none. */
     List<FeatureSettings> read(Function<FeatureKeys, @Nullable FeatureSettings> reader) {
         List<FeatureSettings> settings = new ArrayList<>();
         for (FeatureKeys feature : features) {
-            FeatureSettings its = reader.apply(feature);
-            if (its != null) {
-                settings.add(its);
+            FeatureSettings featureSettings = reader.apply(feature);
+            if (featureSettings != null) {
+                settings.add(featureSettings);
             }
         }
         return settings;
     }
 
-    /** The one of this type. */
+    /** Returns the feature settings of the given class, and throws if no feature has read such settings. */
     static <T> T find(List<FeatureSettings> settings, Class<T> type) {
         return settings.stream()
                 .filter(type::isInstance)

@@ -1,9 +1,9 @@
 package dev.freno.server.config;
 
 /**
- * Why a configuration cannot be used, or what an operator should look at though it can. Never holds a password.
+ * An error or a warning about the configuration. Never contains a password.
  *
- * @param text what is wrong, naming the offending text; one line of bounded length
+ * @param text what is wrong, quoting the offending text; one line of bounded length
  * @param isIgnoredSetting whether this warning reports a store or a TLS setting that has no effect. A node starts with
  *     such a configuration, because earlier versions did, but {@code freno config check} does not call it fine
  */
@@ -12,34 +12,34 @@ public record Problem(Place place, String text, boolean isIgnoredSetting) {
         this(place, text, false);
     }
 
-    /** Begins the text of a problem with one. */
+    /** The prefix of the message about an environment variable that is not set. */
     static final String VARIABLE = "environment variable ";
 
-    /** Is in the text of one with a file that may not be read, before the name of the user. */
+    /** The words before the user name in the message about a file that the process has no permission to read. */
     static final String FORBIDDEN = "not allowed to user ";
 
-    /** Whether it is an environment variable that is not set, which a running process cannot get any more. */
+    /** Returns true if the problem is an unset environment variable, which only a restart can supply. */
     public boolean lacksVariable() {
         return text.startsWith(VARIABLE);
     }
 
-    /** Whether the process's user may not read a file. */
+    /** Returns true if the problem is a file that the process has no permission to read. */
     public boolean isForbidden() {
         return text.contains(FORBIDDEN);
     }
 
-    /** {@code file:line: path: text}. */
+    /** Formats the problem as {@code file:line: path: text}. */
     @Override
     public String toString() {
         return place + ": " + text;
     }
 
     /**
-     * Where in the configuration something stands.
+     * The location of a value in the configuration.
      *
-     * @param source a file, a flag, or {@code configuration} for what stands nowhere
-     * @param line the line in the file, from 1; 0 where there is none
-     * @param path the keys that lead to it, joined by dots; empty for the whole source
+     * @param source a file name, a flag, or {@code configuration} if the value is in neither
+     * @param line the line in the file, counted from 1; 0 if there is none
+     * @param path the keys that lead to the value, joined by dots; empty for the whole source
      */
     public record Place(String source, int line, String path) {
         Place key(String name) {

@@ -4,7 +4,10 @@ package dev.freno.server.config;
 public record Secret(String reveal) {
     public static final Secret NONE = new Secret("");
 
-    /** Whether a header of HTTP can have it. The HTTP library quotes what it refuses, so nothing else may reach it. */
+    /**
+     * Returns true if the secret is printable ASCII, and so valid in an HTTP header. The HTTP library quotes an invalid
+     * header in its error message, which would leak the secret.
+     */
     public boolean fitsHeader() {
         return reveal.chars().allMatch(c -> c >= ' ' && c <= '~');
     }

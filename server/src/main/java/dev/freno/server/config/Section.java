@@ -15,11 +15,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One object of the configuration: the objects of all sources at its path on top of each other, the latest uppermost, and below them,
- * where it inherits, another section. A key is found in any case, and a null counts as absent.
+ * One JSON object of the configuration, merged from all files and flags. Later sources override earlier ones, and
+ * missing keys can be inherited from a parent section. Keys are case-insensitive, and null counts as absent.
  *
- * <p>Type, bounds and default of a key come from {@link ConfigKeys}. A value that is wrong is reported, and the default returned in its
- * place; the configuration is of no use then. What is asked for is known; {@link #warnOfUnknownKeys} tells what nobody asked for.
+ * <p>The type, bounds and default of a key come from {@link ConfigKeys}. An invalid value is reported as a problem,
+ * which makes the configuration invalid, and the default is returned instead. The section tracks which keys were read,
+ * and {@link #warnOfUnknownKeys} reports the others.
  */
 public final class Section {
     static final String NULL = "null is the same as leaving the key out";
@@ -31,38 +32,43 @@ public final class Section {
     private final Context context;
     private final @Nullable Section parent;
 
-    /** What the sources say of each key, which is in lower case here; the latest first. */
-    private final Map<String, List<Json>> given = new LinkedHashMap<>();
+    /** The values of each lower-case key from all configuration sources, the overriding source first. */
+    private final Map<String, List<Json>> valuesByKey = new LinkedHashMap<>();
 
     private final Map<String, Section> sections = new LinkedHashMap<>();
-    private final Map<String, Map<String, Section>> families = new LinkedHashMap<>();
-    private final Set<String> asked = new HashSet<>();
+    private final Map<String, Map<String, Section>> namedSections = new LinkedHashMap<>();
+    private final Set<String> readKeys = new HashSet<>();
 
-    /** @param object the key of the object, by which {@link ConfigKeys} knows what is in it; empty where it has a name of its own */
+    /**
+     * @param object the key of this JSON object, for look-ups in {@link ConfigKeys}; empty if the user chooses its name
+     */
     private Section(Place place, String object, List<Json> latestFirst, @Nullable Section parent, Context context) {
         this.place = place;
         this.object = object;
         this.parent = parent;
         this.context = context;
         latestFirst.forEach(source -> byName(source, true)
-                .forEach((key, value) ->
-                        given.computeIfAbsent(key, first -> new ArrayList<>()).add(value)));
+                .forEach((key, value) -> valuesByKey
+                        .computeIfAbsent(key, first -> new ArrayList<>())
+                        .add(value)));
     }
 
     /**
-     * The whole configuration.
+     * Creates the top-level section of the configuration.
      *
-     * @param sources a later one overrides an earlier one
+     * @param sources a later source overrides an earlier source
      */
     static Section root(List<Json> sources, String name, Context context) {
         return new Section(new Place(name, 0, ""), "", sources.reversed(), null, context);
     }
 
-    /** The members of an object: keys in any case, or names that are told apart by it. */
+    /**
+     * Indexes an object's members, and reports duplicates. Keys ignore case, but user-chosen names are case-sensitive.
+     */
     private Map<String, Json> byName(Json source, boolean areKeys) {
         Map<String, Json> byName = new LinkedHashMap<>();
         for (Json member : source.members()) {
-            Json first = byName.putIfAbsent(areKeys ? fold(member.name()) : member.name(), member);
+            Json first = byName.putIfAbsent(areKeys ? foldCase(member.name()) : member.name(), member);
             if (first != null) {
                 String as = areKeys ? "as " + first.name() + " " : "";
                 context.problem(
@@ -73,7 +79,7 @@ public final class Section {
         return byName;
     }
 
-    private static String fold(String name) {
+    private static String foldCase(String name) {
         return name.toLowerCase(Locale.ROOT);
     }
 
@@ -90,12 +96,12 @@ public final class Section {
         return value == null ? place.key(key) : value.place();
     }
 
-    /** The names of the keys that are here, in lower case. */
+    /** Returns the lower-case keys of this section, without inherited keys. */
     public Set<String> names() {
-        return given.keySet();
+        return valuesByKey.keySet();
     }
 
-    /** The value of a key, here or inherited; null where there is none. */
+    /** Returns a key's own or inherited value, or null if the key is absent. */
     @Nullable Json find(String key) {
         List<Json> own = values(key);
         if (!own.isEmpty()) {
@@ -104,11 +110,13 @@ public final class Section {
         return parent == null || context.keys().isOfClustersAlone(key) ? null : parent.find(key);
     }
 
-    /** What the sources say, the latest first. */
+    /**
+     * Returns a key's values from all configuration sources, the overriding source first, and marks the key as read.
+     */
     private List<Json> values(String key) {
-        asked.add(fold(key));
+        readKeys.add(foldCase(key));
         List<Json> values = new ArrayList<>();
-        for (Json source : given.getOrDefault(fold(key), List.of())) {
+        for (Json source : valuesByKey.getOrDefault(foldCase(key), List.of())) {
             Json value = source.at(place.key(key));
             if (value.isNull()) {
                 context.warning(value.place(), NULL);
@@ -119,28 +127,28 @@ public final class Section {
         return values;
     }
 
-    /** Whether a key has a value, here or inherited, that is not empty, 0 or false. */
+    /** Returns true if a key's own or inherited value is present, and is not empty, 0 or false. */
     public boolean isSet(String key) {
         Json value = find(key);
         return value != null && !value.isEmpty();
     }
 
-    /** Whether a key has a value, here or inherited. */
+    /** Returns true if a key has a value in this section, or inherits one. */
     public boolean isGiven(String key) {
         return find(key) != null;
     }
 
-    /** Whether a key stands here, and is not only inherited. */
+    /** Returns true if this section itself sets the key. An inherited value does not count. */
     public boolean has(String key) {
-        return given.getOrDefault(fold(key), List.of()).stream().anyMatch(value -> !value.isNull());
+        return valuesByKey.getOrDefault(foldCase(key), List.of()).stream().anyMatch(value -> !value.isNull());
     }
 
-    /** This section, or the one that it inherits a key from; null where there is none. */
+    /** Returns the section that sets a key: this section or the nearest ancestor; null if the key is absent. */
     @Nullable Section giver(String key) {
         return has(key) ? this : parent == null ? null : parent.giver(key);
     }
 
-    /** An object below the one at a key that is not there, so that it inherits everything. */
+    /** Creates an empty section at {@code key.name} that inherits all its values from this section. */
     public Section missing(String key, String name) {
         return new Section(place.key(key).key(name), "", List.of(), this, context);
     }
@@ -149,12 +157,17 @@ public final class Section {
         return parsed(key, context.keys().of(object, key).defaultText(), text -> text);
     }
 
-    /** A text that must not be empty; empty where it is, or is wrong. */
+    /**
+     * Reads a required string. If the string is missing or empty, reports {@code otherwise} as a problem and returns
+     * "".
+     */
     public String required(String key, String otherwise) {
         return required(key, otherwise, "", text -> text);
     }
 
-    /** The same as what the parser makes of it; the other one where it is empty or wrong. */
+    /**
+     * Parses a required string. If the string is missing, empty or invalid, reports a problem and returns {@code none}.
+     */
     public <T> T required(String key, String otherwise, T none, Function<String, T> parser) {
         if (find(key) == null) {
             problem(key, otherwise);
@@ -167,15 +180,17 @@ public final class Section {
         });
     }
 
-    /** A text that is shown nowhere; none by default. */
+    /** Reads a password or another secret, which no message may show. The default is empty. */
     public Secret secret(String key) {
         return read(key, Json::secret, Secret.NONE);
     }
 
     public int integer(String key) {
-        ConfigKeys.Key known = context.keys().of(object, key);
-        return read(key, value -> value.integer((int) known.min(), (int) known.max(), known.timeUnit()), (int)
-                known.defaultNumber());
+        ConfigKeys.Key description = context.keys().of(object, key);
+        return read(
+                key,
+                value -> value.integer((int) description.min(), (int) description.max(), description.timeUnit()),
+                (int) description.defaultNumber());
     }
 
     public Duration millis(String key) {
@@ -188,8 +203,8 @@ public final class Section {
 
     /** Reads a number whose default depends on other keys. */
     public double number(String key, double byDefault) {
-        ConfigKeys.Key known = context.keys().of(object, key);
-        return read(key, value -> value.number(known.min()), byDefault);
+        ConfigKeys.Key description = context.keys().of(object, key);
+        return read(key, value -> value.number(description.min()), byDefault);
     }
 
     public boolean flag(String key) {
@@ -197,48 +212,51 @@ public final class Section {
     }
 
     /**
-     * One of the values that the key takes, in any case. The constants are called like them, with _ for -; the first one is the default
-     * where that is no value.
+     * Reads a key as an enum constant, ignoring case, and with {@code -} standing for {@code _}. If the key has no
+     * default, the first constant is the default.
      */
     public <E extends Enum<E>> E choice(String key, Class<E> type) {
-        ConfigKeys.Key known = context.keys().of(object, key);
+        ConfigKeys.Key description = context.keys().of(object, key);
         Function<String, E> parser = text -> {
-            if (text.isEmpty() && known.defaultText().isEmpty()) {
+            if (text.isEmpty() && description.defaultText().isEmpty()) {
                 return type.getEnumConstants()[0];
             }
-            if (known.choices().stream().noneMatch(text::equalsIgnoreCase)) {
-                throw new IllegalArgumentException("'" + text + "' is none of " + String.join(", ", known.choices()));
+            if (description.choices().stream().noneMatch(text::equalsIgnoreCase)) {
+                throw new IllegalArgumentException(
+                        "'" + text + "' is none of " + String.join(", ", description.choices()));
             }
             return Enum.valueOf(type, text.toUpperCase(Locale.ROOT).replace('-', '_'));
         };
-        return parsed(key, parser.apply(known.defaultText()), parser);
+        return parsed(key, parser.apply(description.defaultText()), parser);
     }
 
-    /** The text of a key as what the parser makes of it; it refuses by {@link IllegalArgumentException}. */
+    /** Converts a key's string with the parser, which rejects a value by throwing {@link IllegalArgumentException}. */
     public <T extends @Nullable Object> T parsed(String key, T byDefault, Function<String, T> parser) {
         return read(key, value -> parser.apply(value.text()), byDefault);
     }
 
-    /** The same, or null where the key is not there. */
+    /** Converts a key's string with the parser. Returns null if the key is absent or invalid. */
     public <T> @Nullable T parsed(String key, Function<String, T> parser) {
         return read(key, value -> parser.apply(value.text()), null);
     }
 
-    /** The same where an empty text means none. */
+    /** Converts a key's string with the parser. Returns null if the key is absent, empty or invalid. */
     public <T> @Nullable T maybe(String key, Function<String, T> parser) {
         return read(key, value -> value.text().isEmpty() ? null : parser.apply(value.text()), null);
     }
 
-    /** A file, relative to the one that names it; null for none. */
+    /**
+     * Reads a path that is relative to the configuration file containing the key. Returns null if the key is not set.
+     */
     public @Nullable Path file(String key) {
         String source = at(key).source();
         return maybe(key, text -> Path.of(source).resolveSibling(text));
     }
 
-    /** A file or directory, relative to the directory in which freno is started; null for none. */
+    /** Reads a path that is relative to freno's working directory. Returns null if the key is not set. */
     public @Nullable Path path(String key) {
         Path path = maybe(key, text -> Path.of(text));
-        boolean isFlag = at(key).source().startsWith("--"); // a shell completes it for the directory that it is in
+        boolean isFlag = at(key).source().startsWith("--"); // relative paths are normal in flags
         if (path != null && !path.isAbsolute() && !isFlag) {
             warning(
                     key,
@@ -248,12 +266,12 @@ public final class Section {
         return path;
     }
 
-    /** The entries of a list that the parser takes. */
+    /** Parses each string in a key's list. An item that the parser rejects is reported and omitted. */
     public <T> List<T> items(String key, Function<String, T> parser) {
         return read(key, value -> value.items(parser), List.of());
     }
 
-    /** The lists that an object names freely, in their order. */
+    /** Reads a JSON object that maps user-chosen names to lists of strings, keeping their order. */
     public Map<String, List<String>> lists(String key) {
         Map<String, List<String>> lists = new LinkedHashMap<>();
         for (Json list : read(key, Json::members, List.<Json>of())) {
@@ -263,7 +281,7 @@ public final class Section {
         return lists;
     }
 
-    /** The name of a collation, which goes into a statement as it is; empty for none. */
+    /** Reads and validates a collation name, which is inserted into SQL unescaped. Returns "" if the key is not set. */
     public String collation(String key) {
         String name = text(key);
         if (!COLLATION.matcher(name).matches()) {
@@ -280,7 +298,7 @@ public final class Section {
         return result;
     }
 
-    /** Says what is wrong with a key, and that the configuration is of no use. */
+    /** Reports an error at this key, which makes the whole configuration invalid. */
     public void problem(String key, String text) {
         context.problem(at(key), text);
     }
@@ -293,7 +311,7 @@ public final class Section {
         context.warning(place, text);
     }
 
-    /** Says what an operator should know of a key. */
+    /** Reports a warning at this key. The configuration stays valid. */
     public void warning(String key, String text) {
         context.warning(at(key), text);
     }
@@ -303,23 +321,25 @@ public final class Section {
         context.ignored(at(key), text);
     }
 
-    /** The object at a key, which inherits what it lacks from the one that this section would inherit. */
+    /**
+     * Returns the nested object at a key, which inherits missing values from the parent section's object at that key.
+     */
     public Section inheriting(String key) {
         return section(key, parent == null ? null : parent.inheriting(key));
     }
 
-    /** The object at a key, not inherited; an empty one where there is none. */
+    /** Returns the nested object at a key, without inheritance. The section is empty if the key is absent. */
     public Section section(String key) {
         return section(key, null);
     }
 
-    /** The object at a key, which inherits what it lacks. */
+    /** Returns the nested object at a key, which takes missing values from the section {@code inherited}. */
     Section section(String key, @Nullable Section inherited) {
-        return sections.computeIfAbsent(key, name -> of(key, place.key(key), values(key), inherited));
+        return sections.computeIfAbsent(key, name -> mergeObjects(key, place.key(key), values(key), inherited));
     }
 
-    /** Of the values that are objects; others are problems. */
-    private Section of(String key, Place otherwise, List<Json> values, @Nullable Section inherited) {
+    /** Merges JSON objects into one section. A value that is not an object is reported as a problem. */
+    private Section mergeObjects(String key, Place otherwise, List<Json> values, @Nullable Section inherited) {
         List<Json> found = objects(values);
         return new Section(found.isEmpty() ? otherwise : found.getFirst().place(), key, found, inherited, context);
     }
@@ -331,14 +351,15 @@ public final class Section {
     }
 
     /**
-     * The objects that the object at a key names freely, in the order of the sources. Their names, other than keys, are told apart by
-     * case.
+     * Reads an object whose members have user-chosen names, such as {@code Clusters}, as one section per member in
+     * source order. Unlike keys, these names are case-sensitive.
      *
-     * @param inherited has what they lack; null for nothing
-     * @param only a member that is no object but a text means an object with that text at this key; null where it is wrong
+     * @param inherited supplies the values that a member lacks; null for no inheritance
+     * @param only a member given as a string is shorthand for an object with the string at this key; null to forbid the
+     *     shorthand
      */
     public Map<String, Section> members(String key, @Nullable Section inherited, @Nullable String only) {
-        return families.computeIfAbsent(key, family -> {
+        return namedSections.computeIfAbsent(key, family -> {
             Map<String, List<Json>> byName = new LinkedHashMap<>();
             for (Json source : objects(values(key)).reversed()) {
                 byName(source, false)
@@ -349,21 +370,21 @@ public final class Section {
             byName.forEach((name, values) -> {
                 List<Json> found = objects(values);
                 if (!found.isEmpty()) {
-                    members.put(name, of("", place, found, inherited));
+                    members.put(name, mergeObjects("", place, found, inherited));
                 }
             });
             return members;
         });
     }
 
-    /** Warns of each key of this section, and of those below it, that nobody has asked for; some of them are problems. */
+    /** Reports each key of this section and its subsections that no code has read, as a warning or as an error. */
     void warnOfUnknownKeys() {
-        given.forEach((key, values) -> {
-            if (!asked.contains(key)) {
-                values.forEach(value -> context.keys().reportUnknown(value, asked, context));
+        valuesByKey.forEach((key, values) -> {
+            if (!readKeys.contains(key)) {
+                values.forEach(value -> context.keys().reportUnknown(value, readKeys, context));
             }
         });
         sections.values().forEach(Section::warnOfUnknownKeys);
-        families.values().forEach(members -> members.values().forEach(Section::warnOfUnknownKeys));
+        namedSections.values().forEach(members -> members.values().forEach(Section::warnOfUnknownKeys));
     }
 }

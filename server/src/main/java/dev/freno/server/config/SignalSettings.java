@@ -8,17 +8,19 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A metric of a store that no server of it is asked for: another program tells it over HTTP.
+ * The settings of a metric that freno fetches over HTTP from Prometheus or a JSON document, not from a database.
  *
- * @param value where the number stands in a JSON document, as a JSON pointer; null for an answer of Prometheus
- * @param minSeries of fewer series than this nobody knows what is missing
+ * @param value the JSON pointer to the number in the document; null for a Prometheus query
+ * @param minSeries a result with fewer series counts as no data
  */
 public record SignalSettings(
         URI url, Secret token, @Nullable String value, int minSeries) {
-    /** Such programs learn something new every few seconds. */
+    /**
+     * The minimum interval between two fetches of an HTTP metric. Prometheus has new samples only every few seconds.
+     */
     public static final Duration PAUSE = Duration.ofSeconds(2);
 
-    /** Whether a metric names one, and is none of the store's servers. */
+    /** Returns true if a metric has a {@code Prometheus} or {@code Json} section, and so is fetched over HTTP. */
     static boolean isGiven(Section metric) {
         return !metric.section("Prometheus").names().isEmpty()
                 || !metric.section("Json").names().isEmpty();
@@ -56,7 +58,7 @@ public record SignalSettings(
         return text;
     }
 
-    /** Who tells it. */
+    /** Returns the host and port of the HTTP server that provides the metric. */
     public InstanceKey server() {
         String authority = url.getRawAuthority();
         return InstanceKey.parse(
@@ -64,7 +66,7 @@ public record SignalSettings(
                 "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80);
     }
 
-    /** Without the account that the address may carry. */
+    /** Hides the user name and password that the URL may contain. */
     @Override
     public String toString() {
         return "Signal[" + Urls.withoutAccount(url.toString()) + ", value=" + value + "]";

@@ -14,36 +14,37 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Where the hosts of a store come from. None shows an account that an address may carry. */
+/** Configures the host discovery of a store. No {@code toString} shows the credentials that a URL may contain. */
 public sealed interface SourceSettings {
-    /** The files that are read for it, other than the configuration. */
+    /** Returns the files, such as a CA certificate, that host discovery reads besides the configuration. */
     default List<Path> files() {
         return List.of();
     }
 
     /**
-     * The first source that a cluster has, in the order of precedence; each of them has to be right. One whose keys are all empty is
-     * not there.
+     * Reads the host discovery of a cluster. If several kinds are configured, all are validated, and the first in the
+     * order of precedence is used. A section whose keys are all empty counts as absent.
      *
-     * @param port of hosts that are named without one
+     * @param port the default port of the hosts
      */
     static SourceSettings read(Section cluster, int port) {
-        cluster.items("VitessCells", text -> text); // known beside each source, as the key for all clusters is
+        cluster.items("VitessCells", text -> text); // valid with every kind of host discovery
         Map<String, Function<Section, SourceSettings>> kinds = new LinkedHashMap<>();
         kinds.put("HAProxySettings", settings -> HaProxy.read(settings, port));
         kinds.put("ProxySQLSettings", settings -> ProxySql.read(settings, cluster));
         kinds.put("VitessSettings", settings -> Vitess.read(settings, cluster));
         kinds.put("PatroniSettings", settings -> Patroni.read(settings, port));
         kinds.put("DnsSettings", settings -> Dns.read(settings, port));
-        kinds.put("StaticHostsSettings", settings -> new Static(hosts(settings, "Hosts", port)));
+        kinds.put("StaticHostsSettings", settings -> new Static(readHosts(settings, "Hosts", port)));
         Map<String, SourceSettings> found = new LinkedHashMap<>();
         kinds.forEach((key, kind) -> {
             Section settings = cluster.section(key);
-            // Each key is looked at, so that none of them is taken for unknown.
+            // Read every key, so that none is reported as unknown.
             long set = cluster.context().keys().within(key).stream()
                     .filter(settings::isSet)
                     .count();
-            // 0 is ProxySQL's usual hostgroup. An encoder that writes it for a section without values writes User, too.
+            // Hostgroup 0 is common in ProxySQL. But a JSON encoder that dumps an unused section also writes
+            // HostgroupID 0; such a dump is recognized by its User key.
             boolean isHostgroup0 = settings.has("HostgroupID") && !settings.has("User");
             if (set > 0 || isHostgroup0) {
                 found.put(key, kind.apply(settings));
@@ -59,16 +60,16 @@ public sealed interface SourceSettings {
         return found.values().stream().findFirst().orElse(new Static(List.of()));
     }
 
-    /** Finds what is wrong with the settings for all clusters, also where none uses them. */
+    /** Validates the host discovery defaults for all clusters, even if no cluster uses them. */
     static void checkDefaults(Section all) {
-        hosts(all, "ProxySQLAddresses", ProxySql.ADMIN_PORT);
+        readHosts(all, "ProxySQLAddresses", ProxySql.ADMIN_PORT);
         all.text("ProxySQLUser");
         all.secret("ProxySQLPassword");
         Tls.read(all.inheriting("ProxySQLTLS"));
         all.items("VitessCells", text -> text);
     }
 
-    private static List<InstanceKey> hosts(Section section, String key, int defaultPort) {
+    private static List<InstanceKey> readHosts(Section section, String key, int defaultPort) {
         Set<InstanceKey> hosts = new LinkedHashSet<>();
         for (Json item : section.read(key, Json::items, List.<Json>of())) {
             InstanceKey host = item.read(text -> InstanceKey.parse(text.text(), defaultPort));
@@ -98,13 +99,17 @@ public sealed interface SourceSettings {
     }
 
     /**
-     * The servers of an HAProxy pool.
+     * Discovers hosts from the statistics page of an HAProxy pool.
      *
-     * @param port the port of its hosts, whose names are those of the servers; null where the servers' addresses on the page count
+     * @param port the database port, if HAProxy's server names are the host names; null to use the page's {@code addr}
+     *     column
      */
     record HaProxy(
             List<URI> addresses, String pool, @Nullable Integer port) implements SourceSettings {
-        /** Not one within {@code user:password@}, of which half would look like an address, and be shown as a bad one. */
+        /**
+         * Matches a comma between addresses. A comma inside {@code user:password@} is skipped, or an error message
+         * would show half of the password as an invalid address.
+         */
         private static final Pattern COMMA = Pattern.compile(",(?![^/]*@)");
 
         public HaProxy {
@@ -113,11 +118,11 @@ public sealed interface SourceSettings {
 
         private static HaProxy read(Section settings, int port) {
             String pool = settings.required("PoolName", "required");
-            List<URI> pages = settings.isSet("Host") ? pageOfHost(settings) : pages(settings);
+            List<URI> pages = settings.isSet("Host") ? readSingleStatsUrl(settings) : readStatsUrls(settings);
             return new HaProxy(pages, pool, settings.flag("UseServerAddress") ? null : (Integer) port);
         }
 
-        private static List<URI> pageOfHost(Section settings) {
+        private static List<URI> readSingleStatsUrl(Section settings) {
             int port = settings.integer("Port");
             if (settings.find("Port") == null) {
                 settings.problem("Port", "required where Host is set");
@@ -131,7 +136,7 @@ public sealed interface SourceSettings {
             }));
         }
 
-        private static List<URI> pages(Section settings) {
+        private static List<URI> readStatsUrls(Section settings) {
             String list = settings.required("Addresses", "required, unless Host and Port are set");
             List<URI> pages = new ArrayList<>();
             for (String text : COMMA.split(list, -1)) {
@@ -151,7 +156,7 @@ public sealed interface SourceSettings {
         }
     }
 
-    /** The servers of a ProxySQL hostgroup. */
+    /** Discovers hosts from a ProxySQL hostgroup. */
     record ProxySql(
             List<InstanceKey> addresses, String user, Secret password, Tls tls, int hostgroup, Duration ignoreServerTtl)
             implements SourceSettings {
@@ -178,7 +183,7 @@ public sealed interface SourceSettings {
                 settings.problem("HostgroupID", "required");
             }
             return new ProxySql(
-                    hosts(from, addresses, ADMIN_PORT),
+                    readHosts(from, addresses, ADMIN_PORT),
                     user,
                     settings.read("Password", Json::secret, cluster.secret("ProxySQLPassword")),
                     Tls.read(settings.section("TLS", cluster.inheriting("ProxySQLTLS"))),
@@ -193,9 +198,9 @@ public sealed interface SourceSettings {
     }
 
     /**
-     * The replicas of a Vitess shard.
+     * Discovers the replicas of a Vitess shard.
      *
-     * @param api where vtctld is: the address of its HTTP API, ending in {@code /api}, or {@code grpc://host:port}
+     * @param api the address of vtctld: its HTTP API, ending in {@code /api}, or {@code grpc://host:port}
      */
     record Vitess(URI api, String keyspace, String shard, List<String> cells, Duration timeout)
             implements SourceSettings {
@@ -253,9 +258,9 @@ public sealed interface SourceSettings {
     }
 
     /**
-     * The members of a cluster that Patroni runs.
+     * Discovers the members of a PostgreSQL cluster through Patroni's REST API.
      *
-     * @param port of members that tell none
+     * @param port the default port for members that report none
      */
     record Patroni(List<URI> addresses, int port) implements SourceSettings {
         public Patroni {
@@ -274,10 +279,10 @@ public sealed interface SourceSettings {
     }
 
     /**
-     * What a DNS name stands for.
+     * Discovers hosts by resolving a DNS name.
      *
-     * @param name as configured; with a dot at its end it is not completed by search domains
-     * @param port of hosts whose record names none
+     * @param name the name as configured; a trailing dot turns off the search domains
+     * @param port the port for A and AAAA records, which contain none
      */
     record Dns(String name, Records records, int port) implements SourceSettings {
         private static final int MAX_NAME = 253;
@@ -285,7 +290,7 @@ public sealed interface SourceSettings {
         private static final Pattern NAME = Pattern.compile(LABEL + "(\\." + LABEL + ")*\\.?");
 
         public enum Records {
-            /** A and AAAA: addresses of both kinds. */
+            /** Both A and AAAA records, that is, IPv4 and IPv6 addresses. */
             ADDRESSES,
             A,
             AAAA,

@@ -10,10 +10,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One store as configured.
+ * The configuration of one store.
  *
- * @param httpCheck the check that can take a host out, null for none
- * @param signals of the metrics that no server of the store is asked for, by their names: who is
+ * @param httpCheck the HTTP check that can exclude a host; null for none
+ * @param signals the metrics that are fetched over HTTP instead of from the store's servers, by metric name
  * @param features the settings of features, see {@link #settings}
  */
 public record StoreConfig(
@@ -25,10 +25,10 @@ public record StoreConfig(
         @Nullable HttpCheck httpCheck,
         Map<String, SignalSettings> signals,
         List<FeatureSettings> features) {
-    /** Begins the name of a host that is ignored, but not those that contain it. */
-    private static final String WHOLE = "=";
+    /** The prefix of an {@code IgnoreHosts} entry that must match a whole host name, instead of a substring. */
+    private static final String EXACT_MATCH_PREFIX = "=";
 
-    /** One whose servers are asked for all metrics. */
+    /** Creates a store configuration without HTTP metrics and without settings of features. */
     public StoreConfig(
             StoreSpec spec,
             KindSettings kind,
@@ -45,17 +45,17 @@ public record StoreConfig(
         features = List.copyOf(features);
     }
 
-    /** Those metrics of which the store's servers are asked. They come first. */
+    /** Returns the metrics that are probed on the store's database servers. These precede the HTTP metrics. */
     public List<MetricSpec> ofServers() {
         return spec.metrics().subList(0, spec.metrics().size() - signals.size());
     }
 
-    /** The settings of a feature for this store, by their type. */
+    /** Returns this store's settings for the feature that uses this settings class. */
     public <T> T settings(Class<T> type) {
         return Plugins.find(features, type);
     }
 
-    /** Returns the same store with hosts from another source. */
+    /** Returns a copy of this store configuration with another host discovery. */
     public StoreConfig withSource(SourceSettings other) {
         return new StoreConfig(spec, kind, probe, other, ignoredHosts, httpCheck, signals, features);
     }
@@ -70,31 +70,31 @@ public record StoreConfig(
     public boolean ignores(InstanceKey host) {
         String name = host.toString();
         return ignoredHosts.stream()
-                .anyMatch(ignored -> ignored.startsWith(WHOLE)
-                        ? List.of(name, host.host()).contains(ignored.substring(WHOLE.length()))
+                .anyMatch(ignored -> ignored.startsWith(EXACT_MATCH_PREFIX)
+                        ? List.of(name, host.host()).contains(ignored.substring(EXACT_MATCH_PREFIX.length()))
                         : name.contains(ignored));
     }
 
     /**
-     * A check over HTTP: only an answer of 404 takes a host out.
+     * An HTTP health check of each host. Only the status 404 excludes a host.
      *
-     * @param path without a leading slash
+     * @param path the URL path, without a leading slash
      */
     public record HttpCheck(int port, String path) {}
 
-    /** When the hosts of a store are asked, whatever its kind. */
+    /** The probe intervals, cache time and probe deadline of a store, for any kind of database. */
     public record ProbeSettings(
             Duration interval, Duration longest, Duration cache, Duration deadline, Duration dormant) {
         public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(1);
 
-        /** Of a store that is never dormant, and else as where nothing is configured. */
+        /** Creates probe settings with the default {@code MaxProbeMillis}, for a store that never becomes dormant. */
         public ProbeSettings(Duration interval, Duration cache, Duration deadline) {
             this(interval, Duration.ofMillis(500), cache, deadline, Duration.ZERO);
         }
 
         /**
-         * The freshness deadline where none is configured: four intervals and a second, plus the time for which a cached
-         * result stands, and for an age that for which a host may be left in peace.
+         * Returns the default of {@code FreshnessMillis}: four probe intervals, one second and the cache time. For a
+         * lag, {@code MaxProbeMillis} is added, because a host with little lag is probed less often.
          */
         public Duration defaultFreshness(boolean isAge) {
             return interval.multipliedBy(4).plusSeconds(1).plus(cache).plus(isAge ? longest : Duration.ZERO);

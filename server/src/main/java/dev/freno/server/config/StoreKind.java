@@ -10,66 +10,69 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One kind of stores, as the configuration sees it: its names, and how it reads the keys that no other kind understands.
- * The stores stand under {@code Stores.<section>.Clusters}, and inherit what they lack from {@code Stores.<section>}.
- * Immutable; thread-safe.
+ * Reads the configuration keys that are specific to one kind of database, such as MySQL. The stores are configured
+ * under {@code Stores.<section>.Clusters}, and inherit missing keys from {@code Stores.<section>}. Immutable and
+ * thread-safe.
  */
 public interface StoreKind {
     /** The threshold of the lag if the configuration has none. */
     double DEFAULT_LAG_SECONDS = 1;
 
-    /** What its stores are called in keys and URLs, as {@code mysql}. */
+    /** Returns the store type as it appears in URLs and store keys, such as {@code mysql}. */
     String type();
 
-    /** The section of {@code Stores} that is theirs, as {@code MySQL}. */
+    /** Returns the name of this kind's section in {@code Stores}, such as {@code MySQL}. */
     String section();
 
-    /** Another name of that section, as {@code MariaDB}. Its stores have the same {@link #type}. */
+    /**
+     * Returns an alternative section name, such as {@code MariaDB}. Stores in that section have the same {@link #type}.
+     */
     String sectionAlias();
 
-    /** The port of hosts that are named without one, 1 to 65535. */
+    /** Returns the port, 1 to 65535, for hosts that are configured without a port. */
     int port(Section store);
 
     /**
-     * Reads all keys that are its own. What is wrong with them is reported to the section; what is returned is then of no use.
-     * Called for each store, and for the section of the kind with itself as its only metric.
+     * Reads the keys that are specific to this kind of database. Errors are reported to the section, and make the
+     * result unusable. Called for each store, and once for the defaults of all clusters, with that section as the only
+     * metric.
      *
-     * @param metrics the section of each metric by its name, in the order of the store's metrics; each inherits from the store
+     * @param metrics the section of each metric by name, in the store's order; each inherits from the store
      */
     KindSettings read(Section store, Map<String, Section> metrics);
 
     /**
-     * The metrics of a store, in their order.
+     * Returns the sections of a store's metrics in order. A store without {@code Metrics} has one default metric.
      *
-     * @param named those that the configuration names
+     * @param named the metrics that the configuration lists
      */
     default Map<String, Section> metrics(Section store, Map<String, Section> named) {
         return named.isEmpty() ? Map.of(MetricSpec.DEFAULT_NAME, store) : named;
     }
 
     /**
-     * What only one kind of stores understands of a store's configuration: how to connect, and what to ask for each metric. All
-     * others carry it as it is. A record, so that equal configurations are equal.
+     * The database-specific settings of a store: how to connect, and the query for each metric. Other code passes them
+     * on unchanged. Implementations are records, so that a reload can compare them.
      */
     interface KindSettings {
-        /** The files that it names and whose content counts: the configuration is read anew when they change. */
+        /** Returns the files, such as a CA certificate, whose change triggers a reload of the configuration. */
         default List<Path> files() {
             return List.of();
         }
 
-        /** What is known of a metric where the configuration does not say it, by its place among the store's. */
+        /** Returns the defaults for the metric at this index in the store's list of metrics. */
         default KindMetric metric(int place) {
             return KindMetric.of(Measure.NUMBER, Ask.ALL);
         }
     }
 
     /**
-     * What a kind of stores knows of a metric.
+     * The defaults that a kind of database supplies for a metric.
      *
-     * @param threshold where the configuration has none; NaN where it must have one
-     * @param pause the least time between two questions, whatever is configured
-     * @param counts when it refuses writes, unless the configuration says whether it is only watched
-     * @param warning what an operator should know of its threshold; null for nothing
+     * @param threshold the default threshold; NaN if the metric has none of its own
+     * @param pause the minimum time between two probes, whatever is configured
+     * @param counts when the metric can refuse writes, unless {@code Watch} is configured
+     * @param warning a warning for the operator about the threshold; null for none
      */
     record KindMetric(
             Measure measure,
@@ -78,15 +81,15 @@ public interface StoreKind {
             Duration pause,
             Counts counts,
             @Nullable String warning) {
-        /** When a metric refuses writes, and is not only shown and recorded. */
+        /** Selects when a metric can refuse writes, instead of only being shown and recorded. */
         public enum Counts {
             ALWAYS,
-            /** If the configuration has a threshold for it, since none suits every server. */
+            /** The metric refuses writes only if a threshold is configured, because no default suits every server. */
             WITH_THRESHOLD,
             NEVER
         }
 
-        /** One that has to be configured. */
+        /** Returns the defaults for a metric that has no default threshold of its own. */
         public static KindMetric of(Measure measure, Ask ask) {
             return new KindMetric(measure, ask, Double.NaN, Duration.ZERO, Counts.ALWAYS, null);
         }

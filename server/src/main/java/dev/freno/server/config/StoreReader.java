@@ -25,30 +25,35 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the stores of every kind. A cluster inherits what it lacks from the settings for all of its kind. What only the kind understands
- * is read by {@link StoreKind}.
+ * Reads the {@code Stores} section. A cluster inherits missing keys from the defaults of its kind, such as
+ * {@code Stores.MySQL}. {@link StoreKind} reads the database-specific keys.
  */
 final class StoreReader {
     private static final int MAX_NAME = 128;
 
-    /** The most metrics of a store; each costs one query per host and interval. */
+    /** The maximum number of metrics per store. Each metric costs one query per host and probe interval. */
     private static final int MAX_METRICS = 32;
 
     private static final int PROBES_PER_FRESHNESS = 4;
 
-    /** What is common to metrics of which the store's servers know nothing. */
+    /** The defaults for metrics that are fetched over HTTP, from Prometheus or a JSON document. */
     private static final KindMetric SIGNAL = new KindMetric(
             Measure.NUMBER, Ask.ELSEWHERE, Double.NaN, SignalSettings.PAUSE, KindMetric.Counts.ALWAYS, null);
 
-    /** A lag of less than this, in seconds, can be that of a healthy store. */
-    private static final double LEAST_RECOVERY = 0.1;
+    /**
+     * A lower {@code RecoveryThreshold}, in seconds, causes a warning, because even a healthy store may never reach it.
+     */
+    private static final double MIN_REACHABLE_RECOVERY_SECONDS = 0.1;
 
     private static final String REQUIRED = "RequiredClusters";
 
-    /** Seconds that the value of a healthy host does not exceed because of its own age, even if the host is far away. */
-    private static final double LEAST_USUAL_AGE = 0.1;
+    /** A lower lag threshold, in seconds, causes a warning: network round trips alone can make a replica exceed it. */
+    private static final double MIN_REACHABLE_LAG_SECONDS = 0.1;
 
-    /** The original's manual has it so. Its answer is empty, and writes are refused for ever. */
+    /**
+     * Matches {@code SHOW VARIABLES LIKE 'threads_…'}, a mistake in the original freno's manual. That query returns no
+     * rows, so writes would be refused forever.
+     */
     private static final Pattern STATUS_AS_VARIABLE =
             Pattern.compile("(?i)^show\\s+(global\\s+|session\\s+)?variables\\s+like\\s+'threads_");
 
@@ -65,7 +70,7 @@ final class StoreReader {
         this.clusters = all.members("Clusters", all, null);
     }
 
-    /** All stores, by their keys; one without a name or metrics is left out, and is a problem. */
+    /** Reads all stores, ordered by key. A store without a name or without metrics is reported and omitted. */
     static List<StoreConfig> readAll(Section stores, Plugins plugins) {
         return plugins.kinds().stream()
                 .flatMap(kind -> readKind(kind, stores, plugins).stream())
@@ -83,15 +88,19 @@ final class StoreReader {
         if (stores.has(kind.sectionAlias())) {
             List<StoreConfig> aliased = stores.context()
                     .readLeniently(
-                            () -> new StoreReader(kind, stores.section(kind.sectionAlias()), plugins).readBeside(main),
+                            () -> new StoreReader(kind, stores.section(kind.sectionAlias()), plugins)
+                                    .readAliasSection(main),
                             "So all stores of Stores." + kind.sectionAlias() + " are ignored");
             all.addAll(aliased == null ? List.of() : aliased);
         }
         return all;
     }
 
-    /** Reads a section whose stores share their URLs with those of the kind's main section. */
-    private List<StoreConfig> readBeside(StoreReader main) {
+    /**
+     * Reads an alias section such as {@code MariaDB}, and reports conflicts with the main section, whose URLs it
+     * shares.
+     */
+    private List<StoreConfig> readAliasSection(StoreReader main) {
         List<StoreConfig> stores = read();
         clusters.forEach((name, cluster) -> {
             if (main.clusters.containsKey(name)) {
@@ -113,8 +122,8 @@ final class StoreReader {
             }
             return other;
         })));
-        Set<String> fine = new HashSet<>();
-        clusters.keySet().forEach(name -> findCircle(name, new ArrayList<>(), fine));
+        Set<String> visited = new HashSet<>();
+        clusters.keySet().forEach(name -> findDependencyCycle(name, new ArrayList<>(), visited));
         String fallback = all.text("FallbackCluster");
         if (!fallback.isEmpty() && !clusters.containsKey(fallback)) {
             all.problem("FallbackCluster", "there is no cluster '" + fallback + "'");
@@ -122,7 +131,7 @@ final class StoreReader {
         List<StoreConfig> stores = new ArrayList<>();
         clusters.forEach((name, cluster) -> {
             checkName("cluster", name, cluster);
-            StoreConfig store = store(name, cluster, name.equals(fallback));
+            StoreConfig store = readStore(name, cluster, name.equals(fallback));
             if (store != null) {
                 stores.add(store);
             }
@@ -130,38 +139,38 @@ final class StoreReader {
         return stores;
     }
 
-    /** Finds what is wrong with the settings for all clusters, also where none uses them. */
+    /** Validates the defaults for all clusters, even if no cluster uses them. */
     private void checkDefaults() {
-        ProbeSettings probe = probe(all);
+        ProbeSettings probe = readProbeSettings(all);
         var settings = kind.read(all, Map.of(MetricSpec.DEFAULT_NAME, all));
         var _ = kind.port(all);
-        var _ = metric(MetricSpec.DEFAULT_NAME, all, probe, settings.metric(0), true);
-        ignoreRules(all);
-        ignoredHosts(all);
+        var _ = readMetric(MetricSpec.DEFAULT_NAME, all, probe, settings.metric(0), true);
+        readIgnoreRules(all);
+        readIgnoredHosts(all);
         all.integer("JoinGraceSeconds");
-        httpCheck(all);
+        readHttpCheck(all);
         var _ = plugins.read(feature -> feature.readStore(all));
         SourceSettings.checkDefaults(all);
     }
 
-    /** Depth first: whoever comes back to a cluster on the way has found a circle, which is told once. */
-    private void findCircle(String name, List<String> way, Set<String> fine) {
-        int before = way.indexOf(name);
-        way.add(name);
+    /** Searches {@code RequiredClusters} depth-first for a dependency cycle, and reports each cycle once. */
+    private void findDependencyCycle(String name, List<String> path, Set<String> visited) {
+        int before = path.indexOf(name);
+        path.add(name);
         if (before >= 0) {
             Objects.requireNonNull(clusters.get(name))
                     .problem(
                             REQUIRED,
                             "a circle, in which no cluster could be fine first: "
-                                    + String.join(" requires ", way.subList(before, way.size())));
-        } else if (!fine.contains(name)) {
-            required.getOrDefault(name, List.of()).forEach(next -> findCircle(next, way, fine));
-            fine.add(name);
+                                    + String.join(" requires ", path.subList(before, path.size())));
+        } else if (!visited.contains(name)) {
+            required.getOrDefault(name, List.of()).forEach(next -> findDependencyCycle(next, path, visited));
+            visited.add(name);
         }
-        way.removeLast();
+        path.removeLast();
     }
 
-    /** Names appear in routes, so they hold no slash. */
+    /** Validates the name of a cluster or metric. These names appear in URL paths, so they must not contain a slash. */
     private static void checkName(String what, String name, Section named) {
         if (name.isEmpty()
                 || name.length() > MAX_NAME
@@ -172,21 +181,23 @@ final class StoreReader {
         }
     }
 
-    /** Null where it has a name or metrics that cannot be, which is then a problem. */
-    private @Nullable StoreConfig store(String name, Section store, boolean isFallback) {
-        ProbeSettings probe = probe(store);
+    /**
+     * Reads one store. Returns null if the store has an empty name or no valid metric, which is reported as a problem.
+     */
+    private @Nullable StoreConfig readStore(String name, Section store, boolean isFallback) {
+        ProbeSettings probe = readProbeSettings(store);
         SourceSettings source = SourceSettings.read(store, kind.port(store));
         Map<String, SignalSettings> signals = new HashMap<>();
         Map<String, Section> named = new LinkedHashMap<>(store.members("Metrics", store, null));
-        Map<String, Section> elsewhere = new LinkedHashMap<>(named);
-        elsewhere.values().removeIf(metric -> !SignalSettings.isGiven(metric));
-        elsewhere.forEach((metric, section) -> signals.put(metric, SignalSettings.read(section)));
-        named.keySet().removeAll(elsewhere.keySet());
+        Map<String, Section> httpMetrics = new LinkedHashMap<>(named);
+        httpMetrics.values().removeIf(metric -> !SignalSettings.isGiven(metric));
+        httpMetrics.forEach((metric, section) -> signals.put(metric, SignalSettings.read(section)));
+        named.keySet().removeAll(httpMetrics.keySet());
         Map<String, Section> metrics = new LinkedHashMap<>(kind.metrics(store, named));
-        metrics.keySet().removeAll(elsewhere.keySet());
+        metrics.keySet().removeAll(httpMetrics.keySet());
         KindSettings settings = kind.read(store, metrics);
         List<MetricSpec> specs = new ArrayList<>(metrics(store, metrics, probe, settings::metric));
-        specs.addAll(metrics(store, elsewhere, probe, place -> SIGNAL));
+        specs.addAll(metrics(store, httpMetrics, probe, place -> SIGNAL));
         if (!specs.isEmpty() && specs.stream().allMatch(MetricSpec::watch)) {
             store.warning("Metrics", "none of them can refuse writes, so freno allows all: see Watch");
         }
@@ -194,13 +205,13 @@ final class StoreReader {
             store.warning(
                     "FailOnNoHosts", "makes no difference: without a host that counts, writes are always refused");
         }
-        List<String> ignored = ignoredHosts(store);
-        StoreConfig.HttpCheck httpCheck = httpCheck(store);
+        List<String> ignored = readIgnoredHosts(store);
+        StoreConfig.HttpCheck httpCheck = readHttpCheck(store);
         List<FeatureSettings> features = plugins.read(feature -> feature.readStore(store));
-        IgnoreRules ignore = ignoreRules(store);
+        IgnoreRules ignore = readIgnoreRules(store);
         long joinGraceNanos =
                 Duration.ofSeconds(store.integer("JoinGraceSeconds")).toNanos();
-        StoreSpec.Recovery recovery = recovery(store, specs);
+        StoreSpec.Recovery recovery = readRecovery(store, specs);
         if (name.isEmpty() || specs.isEmpty()) {
             return null;
         }
@@ -214,7 +225,7 @@ final class StoreReader {
         return new StoreConfig(spec, settings, probe, source, ignored, httpCheck, signals, features);
     }
 
-    private static ProbeSettings probe(Section store) {
+    private static ProbeSettings readProbeSettings(Section store) {
         Duration interval = store.millis("ProbeIntervalMillis");
         Duration dormant = store.millis("DormantProbeMillis");
         if (!dormant.isZero() && dormant.compareTo(interval) < 0) {
@@ -231,14 +242,14 @@ final class StoreReader {
                 dormant);
     }
 
-    private static IgnoreRules ignoreRules(Section store) {
+    private static IgnoreRules readIgnoreRules(Section store) {
         return new IgnoreRules(
                 store.integer("IgnoreHostsCount"),
                 store.number("IgnoreHostsThreshold"),
                 store.flag("IgnoreDialTcpErrors"));
     }
 
-    private static List<String> ignoredHosts(Section store) {
+    private static List<String> readIgnoredHosts(Section store) {
         return store.items("IgnoreHosts", text -> {
             if (text.isEmpty()) {
                 throw new IllegalArgumentException("'' would ignore every host");
@@ -247,7 +258,7 @@ final class StoreReader {
         });
     }
 
-    private static StoreConfig.@Nullable HttpCheck httpCheck(Section store) {
+    private static StoreConfig.@Nullable HttpCheck readHttpCheck(Section store) {
         int port = store.integer("HttpCheckPort");
         String text = store.text("HttpCheckPath");
         String path = text.startsWith("/") ? text.substring(1) : text;
@@ -267,25 +278,25 @@ final class StoreReader {
         List<MetricSpec> specs = new ArrayList<>();
         metrics.forEach((name, metric) -> {
             checkName("metric", name, metric);
-            KindMetric usual = known.apply(specs.size());
+            KindMetric defaults = known.apply(specs.size());
             Json threshold = metric.find("ThrottleThreshold");
-            if (threshold == null && Double.isNaN(usual.threshold()) && !isReplicaLag(usual)) {
+            if (threshold == null && Double.isNaN(defaults.threshold()) && !isReplicaLag(defaults)) {
                 metric.warning("no ThrottleThreshold, so every value above 0 refuses writes");
             }
             if (threshold != null
                     && threshold.isDuration()
                     && metric.has("ThrottleThreshold")
-                    && usual.measure().fillsUp()) {
+                    && defaults.measure().fillsUp()) {
                 metric.problem("ThrottleThreshold", "is a duration, but " + name + " is not measured in seconds");
             }
             Section giver = metric.giver("ThrottleThreshold");
-            if (usual.equals(SIGNAL) && giver != null && giver != metric && !metric.flag("Watch")) {
+            if (defaults.equals(SIGNAL) && giver != null && giver != metric && !metric.flag("Watch")) {
                 metric.warning("refuses writes above " + metric.number("ThrottleThreshold")
                         + ", the ThrottleThreshold of " + giver.place().path()
                         + ", which is usually meant for the lag: give this metric a ThrottleThreshold of its own");
             }
-            if (usual.warning() != null) {
-                metric.warning("ThrottleThreshold", usual.warning());
+            if (defaults.warning() != null) {
+                metric.warning("ThrottleThreshold", defaults.warning());
             }
             if (STATUS_AS_VARIABLE.matcher(metric.text("MetricQuery")).find()) {
                 metric.warning(
@@ -294,21 +305,21 @@ final class StoreReader {
                                 + " short");
             }
             if (!name.isEmpty()) {
-                specs.add(metric(name, metric, probe, usual, specs.isEmpty()));
+                specs.add(readMetric(name, metric, probe, defaults, specs.isEmpty()));
             }
         });
         return specs;
     }
 
-    private static MetricSpec metric(
-            String name, Section metric, ProbeSettings probe, KindMetric usual, boolean isFirst) {
-        boolean isAge = usual.measure() == Measure.AGE;
+    private static MetricSpec readMetric(
+            String name, Section metric, ProbeSettings probe, KindMetric defaults, boolean isFirst) {
+        boolean isAge = defaults.measure() == Measure.AGE;
         boolean foresight = metric.flag("Foresight");
         if (foresight && !isAge && metric.has("Foresight")) {
             metric.warning("Foresight", "has no effect on " + name + ": only of an age it can be told where it goes");
         }
-        double threshold = threshold(metric, usual, isFirst);
-        if (isAge && threshold < LEAST_USUAL_AGE && metric.isGiven("ThrottleThreshold")) {
+        double threshold = threshold(metric, defaults, isFirst);
+        if (isAge && threshold < MIN_REACHABLE_LAG_SECONDS && metric.isGiven("ThrottleThreshold")) {
             metric.warning(
                     "ThrottleThreshold",
                     "too low for a lag: a healthy store refuses writes whenever two round trips to a server take longer");
@@ -316,44 +327,44 @@ final class StoreReader {
         return new MetricSpec(
                 name,
                 threshold,
-                freshness(metric, probe, isAge)
-                        .plus(usual.pause().multipliedBy(PROBES_PER_FRESHNESS))
+                readFreshness(metric, probe, isAge)
+                        .plus(defaults.pause().multipliedBy(PROBES_PER_FRESHNESS))
                         .toNanos(),
-                usual.measure(),
+                defaults.measure(),
                 foresight && isAge,
-                ask(name, metric, usual),
-                metric.find("Watch") == null ? isWatched(metric, usual, isFirst) : metric.flag("Watch"));
+                readProbeTargets(name, metric, defaults),
+                metric.find("Watch") == null ? isWatched(metric, defaults, isFirst) : metric.flag("Watch"));
     }
 
-    private static Ask ask(String name, Section metric, KindMetric usual) {
-        Ask ask = metric.find("Ask") == null ? usual.ask() : metric.choice("Ask", Ask.class);
-        if (usual.ask() != Ask.ALL && ask != usual.ask()) {
+    private static Ask readProbeTargets(String name, Section metric, KindMetric defaults) {
+        Ask ask = metric.find("Ask") == null ? defaults.ask() : metric.choice("Ask", Ask.class);
+        if (defaults.ask() != Ask.ALL && ask != defaults.ask()) {
             metric.warning("Ask", "has no effect on " + name + ", which only some servers can tell");
-            return usual.ask();
+            return defaults.ask();
         }
-        boolean isLag = usual.measure() == Measure.AGE || usual.measure() == Measure.SECONDS;
+        boolean isLag = defaults.measure() == Measure.AGE || defaults.measure() == Measure.SECONDS;
         if (ask == Ask.PRIMARY && isLag && !metric.has("Ask")) {
             metric.warning(
                     "Ask",
                     "has no effect on " + name
                             + ": a metric in seconds asks only the primary if it has an Ask of its own");
-            return usual.ask();
+            return defaults.ask();
         }
         return ask;
     }
 
-    private static boolean isWatched(Section metric, KindMetric usual, boolean isFirst) {
-        return switch (usual.counts()) {
+    private static boolean isWatched(Section metric, KindMetric defaults, boolean isFirst) {
+        return switch (defaults.counts()) {
             case ALWAYS -> false;
-            case WITH_THRESHOLD -> !hasThreshold(metric, usual, isFirst);
+            case WITH_THRESHOLD -> !hasThreshold(metric, defaults, isFirst);
             case NEVER -> true;
         };
     }
 
-    private static double threshold(Section metric, KindMetric usual, boolean isFirst) {
-        return Double.isNaN(usual.threshold()) || hasThreshold(metric, usual, isFirst)
-                ? metric.number("ThrottleThreshold", isReplicaLag(usual) ? StoreKind.DEFAULT_LAG_SECONDS : 0)
-                : usual.threshold();
+    private static double threshold(Section metric, KindMetric defaults, boolean isFirst) {
+        return Double.isNaN(defaults.threshold()) || hasThreshold(metric, defaults, isFirst)
+                ? metric.number("ThrottleThreshold", isReplicaLag(defaults) ? StoreKind.DEFAULT_LAG_SECONDS : 0)
+                : defaults.threshold();
     }
 
     /** Whether a metric is the lag that freno measures by comparing the replicas with the primary. */
@@ -362,20 +373,21 @@ final class StoreReader {
     }
 
     /**
-     * What the store says is meant for its first metric, where the others have other units. The number of busy sessions is only compared with
-     * what was meant for it: the store's threshold is usually seconds of lag.
+     * Returns true if a configured threshold applies to this metric. An inherited threshold applies only to the first
+     * metric, because the others have other units. The number of busy sessions inherits only a threshold that was set
+     * next to {@code "MetricQuery": "busy"}, because a store's threshold is usually seconds of lag.
      */
-    private static boolean hasThreshold(Section metric, KindMetric usual, boolean isFirst) {
+    private static boolean hasThreshold(Section metric, KindMetric defaults, boolean isFirst) {
         Section giver = metric.giver("ThrottleThreshold");
         if (giver == null || giver == metric) {
             return giver != null;
         }
-        return usual.counts() == KindMetric.Counts.WITH_THRESHOLD
+        return defaults.counts() == KindMetric.Counts.WITH_THRESHOLD
                 ? giver.text("MetricQuery").strip().equalsIgnoreCase("busy")
                 : isFirst;
     }
 
-    private static Duration freshness(Section metric, ProbeSettings probe, boolean isAge) {
+    private static Duration readFreshness(Section metric, ProbeSettings probe, boolean isAge) {
         Duration freshness = metric.millis("FreshnessMillis");
         if (freshness.isZero()) {
             return probe.defaultFreshness(isAge);
@@ -389,8 +401,8 @@ final class StoreReader {
         return freshness.plus(probe.cache());
     }
 
-    /** It goes by the first metric. */
-    private static StoreSpec.@Nullable Recovery recovery(Section own, List<MetricSpec> metrics) {
+    /** Reads a store's recovery policy, which applies to its first metric. Returns null if no duration is set. */
+    private static StoreSpec.@Nullable Recovery readRecovery(Section own, List<MetricSpec> metrics) {
         Duration duration = own.millis("RecoveryDurationMillis");
         double highest = metrics.isEmpty() ? 0 : metrics.getFirst().threshold();
         boolean isGiven = own.find("RecoveryThreshold") != null;
@@ -410,7 +422,10 @@ final class StoreReader {
                     "RecoveryThreshold",
                     "is compared only with " + metrics.getFirst().name()
                             + ", the first metric: if it is meant for the lag, put that first");
-        } else if (isGiven && !metrics.isEmpty() && metrics.getFirst().isAge() && threshold < LEAST_RECOVERY) {
+        } else if (isGiven
+                && !metrics.isEmpty()
+                && metrics.getFirst().isAge()
+                && threshold < MIN_REACHABLE_RECOVERY_SECONDS) {
             own.warning(
                     "RecoveryThreshold",
                     "may never be reached, so that writes stay refused: two round trips to a server must take less than "

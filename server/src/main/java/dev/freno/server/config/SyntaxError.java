@@ -75,7 +75,8 @@ record SyntaxError(int line, int column, String reason) {
                     : text.stripLeading().startsWith("{")
                             ? "write text in double quotes"
                             : "the file must be JSON, which begins with {, not YAML or another format";
-            return new SyntaxError(line, start < 0 ? column : start + 1, "unexpected " + name(first) + ": " + remedy);
+            return new SyntaxError(
+                    line, start < 0 ? column : start + 1, "unexpected " + describeCharacter(first) + ": " + remedy);
         }
         Matcher number = DECIMAL_COMMA.matcher(lineText);
         while (number.find()) {
@@ -97,7 +98,9 @@ record SyntaxError(int line, int column, String reason) {
         if (code.find()) {
             int character = Integer.parseInt(code.group(1));
             return new SyntaxError(
-                    line, column, "unexpected " + name(character) + ": " + remedy(character, message, text));
+                    line,
+                    column,
+                    "unexpected " + describeCharacter(character) + ": " + suggestRemedy(character, message, text));
         }
         return new SyntaxError(
                 line,
@@ -106,7 +109,7 @@ record SyntaxError(int line, int column, String reason) {
     }
 
     /** An invisible character, such as a no-break space, is recognizable only by its code point. */
-    private static String name(int character) {
+    private static String describeCharacter(int character) {
         if (character > ' ' && character < 0x7F) {
             return character == '\'' ? "single quote (')" : "'" + Character.toString(character) + "'";
         }
@@ -121,7 +124,7 @@ record SyntaxError(int line, int column, String reason) {
         return isVisible ? "'" + Character.toString(character) + "' (" + codePoint + ")" : "character " + codePoint;
     }
 
-    private static String remedy(int character, String message, String text) {
+    private static String suggestRemedy(int character, String message, String text) {
         if (message.startsWith("Unrecognized character escape") || message.contains("escape sequence")) {
             return "write a backslash in a text as \\\\";
         }

@@ -8,29 +8,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protection of connections to MySQL servers, and to what speaks like one.
+ * The TLS settings for connections to a database server or to ProxySQL.
  *
- * @param ca a PEM file of the trusted authorities; null for those of the JVM
- * @param caVersion another number when that file has other content
+ * @param ca a PEM file with the trusted CAs; null for the JVM's default CAs
+ * @param caVersion a hash of the CA file's content, so that a reload detects a new certificate
  */
 public record Tls(Mode mode, @Nullable Path ca, int caVersion) {
     public static final Tls DISABLED = new Tls(Mode.DISABLED, null);
 
-    /** With a file whose content does not change. */
+    /** Creates TLS settings that do not track changes of the CA file's content. */
     public Tls(Mode mode, @Nullable Path ca) {
         this(mode, ca, 0);
     }
 
     public enum Mode {
         DISABLED,
-        /** Encrypted; the certificate is not looked at, so that only those who merely listen are kept out. */
+        /** Encrypts without verifying the certificate, which protects only against passive eavesdropping. */
         REQUIRED,
         /**
-         * Encrypted, and the certificate trusted, whatever its name: any server with one of the same authority can pose
-         * as this one.
+         * Encrypts and verifies the certificate's CA, but not its host name: any server certified by that CA is
+         * accepted.
          */
         VERIFY_CA,
-        /** Encrypted, the certificate trusted, and its name that of the host. */
+        /** Encrypts, and verifies both the certificate's CA and its host name. */
         VERIFY_FULL;
 
         public boolean looksAtCertificates() {
@@ -42,12 +42,12 @@ public record Tls(Mode mode, @Nullable Path ca, int caVersion) {
         return ca == null ? List.of() : List.of(ca);
     }
 
-    /** The {@link #ca}, if certificates are looked at. */
+    /** Returns the CA file if the TLS mode verifies certificates; otherwise null. */
     public @Nullable Path authorities() {
         return mode.looksAtCertificates() ? ca : null;
     }
 
-    /** Reads such a section; without one, or with an empty one, connections are plain. */
+    /** Reads a {@code TLS} section. If the section is absent or empty, connections are unencrypted. */
     public static Tls read(Section tls) {
         Mode mode = tls.choice("Mode", Mode.class);
         Path ca = tls.path("CA");

@@ -8,11 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The proxies that are believed when they say where a request comes from ({@code X-Forwarded-For}). */
+/** The networks of the reverse proxies whose {@code X-Forwarded-For} header freno trusts. */
 public record TrustedProxies(List<Network> networks) {
     public static final TrustedProxies NONE = new TrustedProxies(List.of());
 
-    /** Some proxies name the client's port, too. */
+    /** Matches an address with an optional port, which some proxies append in {@code X-Forwarded-For}. */
     private static final Pattern WITH_PORT = Pattern.compile("(?:\\[(.+)]|([\\d.]+))(?::\\d+)?");
 
     public TrustedProxies {
@@ -20,11 +20,11 @@ public record TrustedProxies(List<Network> networks) {
     }
 
     /**
-     * Where a request comes from: of the peer and those that it names, the nearest that is no trusted proxy.
+     * Returns the client's address: the nearest hop, starting at the TCP peer, that is not a trusted proxy.
      *
      * @param peer the address at the other end of the connection
-     * @param peerIsTrusted whether it is believed whatever its address
-     * @param forwardedFor the values of {@code X-Forwarded-For}, the farthest first
+     * @param peerIsTrusted true to trust the peer whatever its address
+     * @param forwardedFor the values of {@code X-Forwarded-For}, the farthest hop first
      */
     public String client(String peer, boolean peerIsTrusted, List<String> forwardedFor) {
         String client = peer;
@@ -34,7 +34,7 @@ public record TrustedProxies(List<Network> networks) {
                 .map(text -> withoutPort(text.strip()))
                 .toList();
         for (String next : named.reversed()) {
-            if (!isTrusted || address(next) == null) {
+            if (!isTrusted || parseAddress(next) == null) {
                 return client;
             }
             client = next;
@@ -49,11 +49,11 @@ public record TrustedProxies(List<Network> networks) {
     }
 
     private boolean trusts(String text) {
-        InetAddress address = address(text);
-        return address != null && networks.stream().anyMatch(network -> network.has(address));
+        InetAddress address = parseAddress(text);
+        return address != null && networks.stream().anyMatch(network -> network.contains(address));
     }
 
-    private static @Nullable InetAddress address(String text) {
+    private static @Nullable InetAddress parseAddress(String text) {
         try {
             return InetAddress.ofLiteral(text);
         } catch (IllegalArgumentException e) {
@@ -61,7 +61,7 @@ public record TrustedProxies(List<Network> networks) {
         }
     }
 
-    /** Addresses that begin with as many of the same bits as the first one. */
+    /** An IP network in CIDR notation: an address and a prefix length in bits. */
     public record Network(InetAddress first, int bits) {
         /**
          * Reads {@code 10.0.0.0/8}, {@code fd00::/8} or a single address.
@@ -70,7 +70,7 @@ public record TrustedProxies(List<Network> networks) {
          */
         public static Network parse(String text) {
             int slash = text.indexOf('/');
-            InetAddress first = address(slash < 0 ? text : text.substring(0, slash));
+            InetAddress first = parseAddress(slash < 0 ? text : text.substring(0, slash));
             int all = first == null ? 0 : first.getAddress().length * Byte.SIZE;
             String bits = slash < 0 ? "" + all : text.substring(slash + 1);
             if (first == null || !bits.matches("\\d{1,3}") || Integer.parseInt(bits) > all) {
@@ -79,7 +79,7 @@ public record TrustedProxies(List<Network> networks) {
             return new Network(first, Integer.parseInt(bits));
         }
 
-        private boolean has(InetAddress address) {
+        private boolean contains(InetAddress address) {
             byte[] one = first.getAddress();
             byte[] other = address.getAddress();
             int rest = one.length * Byte.SIZE - bits;

@@ -4,9 +4,11 @@ import dev.freno.core.store.InstanceKey;
 import java.net.URI;
 import java.util.List;
 
-/** Addresses of other programs, as people write them. What is wrong is an {@link IllegalArgumentException}, which shows no password. */
+/**
+ * Parses URLs in the configuration. An invalid URL causes an {@link IllegalArgumentException} that hides the password.
+ */
 public final class Urls {
-    /** In place of one with a problem. */
+    /** The placeholder for a URL that was reported as missing or invalid. */
     static final URI NOWHERE = URI.create("http://localhost");
 
     private static final int HTTP_PORT = 80;
@@ -18,22 +20,22 @@ public final class Urls {
         try {
             url = URI.create(text);
         } catch (IllegalArgumentException malformed) {
-            throw refused(text, "URL");
+            throw invalidUrl(text, "URL");
         }
         boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
         String authority = url.getRawAuthority();
         if (!http || authority == null || url.getRawFragment() != null) {
-            throw refused(text, "URL of http or https");
+            throw invalidUrl(text, "URL of http or https");
         }
         try {
             InstanceKey.parse(authority.substring(authority.lastIndexOf('@') + 1), HTTP_PORT);
         } catch (IllegalArgumentException notAnInstance) {
-            throw refused(text, "URL with a valid host");
+            throw invalidUrl(text, "URL with a valid host");
         }
         return url;
     }
 
-    /** A URL, or a host, on this port where it names none. */
+    /** Parses a URL, {@code host:port} or a bare host name, which gets the given default port. */
     static URI page(String text, int port) {
         if (text.contains("://")) {
             return url(text);
@@ -41,21 +43,21 @@ public final class Urls {
         try {
             return URI.create("http://" + InstanceKey.parse(text, port));
         } catch (IllegalArgumentException notAnInstance) {
-            throw refused(text, "host, host:port or URL");
+            throw invalidUrl(text, "host, host:port or URL");
         }
     }
 
-    /** With a path that ends so, whether it was given or not. */
+    /** Appends a suffix such as {@code /api} to a URL's path, unless the path already ends with the suffix. */
     static URI ending(URI url, String end) {
         if (url.getRawQuery() != null) {
-            throw refused(url.toString(), "URL without a query");
+            throw invalidUrl(url.toString(), "URL without a query");
         }
         String path = url.getRawPath().replaceFirst("/+$", "");
         String base = url.getScheme() + "://" + url.getRawAuthority();
         return URI.create(base + (path.endsWith(end) ? path : path + end));
     }
 
-    private static IllegalArgumentException refused(String text, String expected) {
+    private static IllegalArgumentException invalidUrl(String text, String expected) {
         return new IllegalArgumentException("'" + withoutAccount(text) + "' is not a " + expected);
     }
 

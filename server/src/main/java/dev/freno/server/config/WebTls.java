@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS for clients, by the names and meanings of Prometheus' web configuration file. All files are PEM.
+ * The TLS settings of freno's HTTP server, with the keys of Prometheus' web configuration file. All files are PEM.
  *
- * @param clientCa the authorities that sign clients' certificates; null where none are looked at
+ * @param clientCa the CAs that sign client certificates; null if client certificates are not verified
  */
 public record WebTls(Path certificate, Path key, @Nullable Path clientCa, Clients clients, Version version) {
     private static final String SECTION = "tls_server_config";
@@ -15,8 +15,8 @@ public record WebTls(Path certificate, Path key, @Nullable Path clientCa, Client
     private static final String CLIENTS = "client_auth_type";
 
     /**
-     * What is asked of clients. Prometheus also knows certificates that nobody looks at (RequestClientCert, RequireAnyClientCert);
-     * they protect from nothing.
+     * Selects whether HTTP clients must present a certificate. Prometheus' modes RequestClientCert and
+     * RequireAnyClientCert are not supported, because an unverified certificate gives no protection.
      */
     public enum Clients {
         NO_CERTIFICATE,
@@ -35,13 +35,15 @@ public record WebTls(Path certificate, Path key, @Nullable Path clientCa, Client
         }
     }
 
-    /** Older ones are broken. */
+    /** The minimum TLS version. Versions before 1.2 are insecure, and not offered. */
     public enum Version {
         TLS12,
         TLS13
     }
 
-    /** Null where there is none, or where it is wrong, which is then a problem. */
+    /**
+     * Reads {@code tls_server_config}. Returns null if it is absent, or after reporting a missing certificate or key.
+     */
     static @Nullable WebTls read(Section root) {
         if (root.find(SECTION) == null) {
             return null;

@@ -1,8 +1,14 @@
 /**
- * From files and flags to validated values. {@link dev.freno.server.config.ConfigLoader} reads the files as trees that know their
- * lines, and lays them and the flags on top of each other. {@link dev.freno.server.config.ConfigKeys} describes each key, and each
- * record of settings reads itself from what is there. All errors are found in one pass and reported together, each with file, path
- * and text; a configuration with any of them is of no use, whatever its records hold. Nothing here looks at the environment or at a clock.
+ * Turns configuration files and flags into validated settings. {@link dev.freno.server.config.ConfigLoader} parses the
+ * files with their line numbers, and merges them with the flags. {@link dev.freno.server.config.ConfigKeys} describes
+ * each key, and each settings record reads its own keys.
+ *
+ * <p>For example, {@code Stores.MySQL.Port} is 3307, and the cluster {@code main} sets no port. Reading {@code Port}
+ * from the cluster's {@link dev.freno.server.config.Section} then returns the inherited 3307. A value of 70000 would be
+ * reported with its file, line and key path, and reading would continue with the default.
+ *
+ * <p>So one pass finds all errors, and any error makes the whole configuration invalid. The caller passes in the
+ * environment variables, and this package reads no clock.
  */
 @NullMarked
 package dev.freno.server.config;

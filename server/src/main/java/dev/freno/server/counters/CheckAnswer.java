@@ -2,12 +2,12 @@ package dev.freno.server.counters;
 
 import dev.freno.core.check.Reason;
 
-/** By whom or what a check was answered. */
+/** The coarse result of a check: allowed, refused by a rule, or refused because of the store. */
 public enum CheckAnswer {
     ALLOWED,
-    /** Somebody had throttled the app, or it named none: the store had no part in it. */
+    /** The check was refused because the app is throttled or no app was named, regardless of the store's state. */
     REFUSED_BY_RULE,
-    /** The store was not fine, or its state not known. */
+    /** The check was refused because the store is unhealthy, or its state is unknown. */
     REFUSED_BY_STORE;
 
     public static CheckAnswer of(Reason reason) {

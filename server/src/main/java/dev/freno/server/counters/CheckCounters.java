@@ -22,26 +22,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts every check by app, store and reason. Clients choose app and store names freely, so both are bounded: apps
- * past {@link #MAX_APPS}, and pairs past {@link #MAX_PAIRS}, count under the app {@code other}; stores that are not
- * configured count under {@code unknown}. Where there is no room, apps that have been silent for {@link #SILENT} make some.
+ * Counts every check by app, store and reason. Clients choose app and store names freely, so the number of counters is
+ * limited. Apps beyond {@link #MAX_APPS}, and app-store pairs beyond {@link #MAX_PAIRS}, are counted as the app
+ * {@code other}. Stores that are not configured are counted as {@code unknown}. At the limit, apps without a check for
+ * {@link #SILENT} are evicted.
  *
- * <p>What was counted of an app or a store that is gone stays in the sums over all of them, so that none shrinks.
+ * <p>The counts of evicted apps and removed stores stay in the totals, so that no total ever decreases.
  *
- * <p>Thread-safe. Counting costs a few look-ups and one addition; it makes no string and, but for the first check of a pair, takes no
- * lock.
+ * <p>Thread-safe. Counting costs a few look-ups and one addition. It builds no string, and takes a lock only for the
+ * first check of a pair.
  */
 public final class CheckCounters {
-    /** The most apps that are told apart. */
+    /** The maximum number of apps that get their own check counters. */
     public static final int MAX_APPS = 200;
 
-    /** The most pairs of an app and a configured store that are told apart, not counting those of {@code other}. */
+    /** The maximum number of app-store pairs that get their own check counters, not counting the app {@code other}. */
     public static final int MAX_PAIRS = 5_000;
 
-    /** How long an app keeps its place at least after it has asked. */
+    /** The minimum time without a check before an app's counters can be evicted. */
     static final Duration SILENT = Duration.ofMinutes(10);
 
-    /** How often {@link #review} is to be called. */
+    /** How often {@link #review} must be called to evict the counters of idle apps. */
     public static final Duration REVIEW = Duration.ofMinutes(1);
 
     private static final String OTHER = "other";
@@ -49,7 +50,9 @@ public final class CheckCounters {
     private static final String ANY = "any";
     private static final String GONE = "";
 
-    /** Stands for all stores that were configured and no longer are: checks of these were not of an unknown store. */
+    /**
+     * The key under which the counts of removed stores are kept, so that they are not attributed to {@code unknown}.
+     */
     private static final StoreKey REMOVED = new StoreKey("removed", "removed");
 
     private static final Reason[] REASONS = Reason.values();
@@ -57,29 +60,32 @@ public final class CheckCounters {
     private final Stores stores;
     private final Map<Pair, Tally> tallies = new ConcurrentHashMap<>();
 
-    /** What was counted of stores that are gone, by app, and of all apps that are gone under {@link #GONE}. */
-    private final Map<Pair, Tally> past = new HashMap<>();
+    /** The final check counts of removed stores, by app, and of all evicted apps, under {@link #GONE}. */
+    private final Map<Pair, Tally> retired = new HashMap<>();
 
-    /** The apps that are told apart, but for {@code other}. */
+    /** The apps that have their own check counters, excluding {@code other}. */
     private final Map<String, Activity> apps = new ConcurrentHashMap<>();
 
     private volatile int pairs;
 
-    /** Whose checks are counted together; the store is null for all that are not configured. */
+    /** The app and the store by which checks are counted. The store is null for all stores that are not configured. */
     record Pair(String app, @Nullable StoreKey store) {}
 
-    /** How many checks of an app there were when it was seen to ask last. */
+    /** An app's total number of checks, and the time at which that number was last seen to change. */
     private record Activity(long checks, long atNanos) {}
 
-    /** How a check went, as coarsely as it is counted for each app and store. */
+    /** The coarse result of a check, as counted for each app and store. */
     private enum Outcome {
         ALLOWED,
-        /** A rule, a threshold or the request itself speaks against it. */
+        /** The check was refused, for example by a rule, a threshold, or because the request is invalid. */
         REFUSED,
-        /** freno does not know the state of the store. */
+        /** The check failed because the store has no hosts, a failing probe or only stale values. */
         FAILED;
 
-        /** Of a check that was not excused. */
+        /**
+         * Maps a check's reason to its coarse outcome. An unknown store counts as refused here, so callers must treat
+         * an allowed check of an unknown store separately.
+         */
         private static Outcome of(Reason reason) {
             return switch (reason) {
                 case OK, EXEMPT -> ALLOWED;
@@ -99,17 +105,20 @@ public final class CheckCounters {
         }
     }
 
-    /** The checks of one app on one store, or on all that are not configured, by reason. Thread-safe. */
+    /** The check counts of one app and one store (or all unknown stores together), by reason. Thread-safe. */
     public static final class Tally {
         private final Counts<Reason> counts = new Counts<>(Reason.class);
 
-        /** Those of an unknown store that were allowed because the client asked for that. */
-        private final LongAdder excused = new LongAdder();
+        /**
+         * Counts checks of an unknown store that were allowed at the client's request, as with
+         * {@code /check-if-exists}.
+         */
+        private final LongAdder allowedUnknownStore = new LongAdder();
 
         /** Counts one answered check. */
         public void add(Verdict verdict) {
             if (verdict.reason() == Reason.NO_SUCH_STORE && verdict.allows()) {
-                excused.increment();
+                allowedUnknownStore.increment();
             } else {
                 counts.add(verdict.reason(), 1);
             }
@@ -119,34 +128,34 @@ public final class CheckCounters {
             for (Reason reason : REASONS) {
                 counts.add(reason, other.counts.get(reason));
             }
-            excused.add(other.excused.sum());
+            allowedUnknownStore.add(other.allowedUnknownStore.sum());
         }
 
         private long count() {
-            return counts.sum() + excused.sum();
+            return counts.sum() + allowedUnknownStore.sum();
         }
 
         private long count(Reason reason) {
-            return counts.get(reason) + (reason == Reason.NO_SUCH_STORE ? excused.sum() : 0);
+            return counts.get(reason) + (reason == Reason.NO_SUCH_STORE ? allowedUnknownStore.sum() : 0);
         }
 
-        /** The same, but that an excused check counts as {@link Reason#OK}, since the app may write. */
-        private long effect(Reason reason) {
-            return counts.get(reason) + (reason == Reason.OK ? excused.sum() : 0);
+        /** Returns the count for a reason, with allowed checks of unknown stores counted as {@link Reason#OK}. */
+        private long countByEffect(Reason reason) {
+            return counts.get(reason) + (reason == Reason.OK ? allowedUnknownStore.sum() : 0);
         }
 
         private long count(Outcome outcome) {
             return Arrays.stream(REASONS)
                     .filter(reason -> Outcome.of(reason) == outcome)
-                    .mapToLong(this::effect)
+                    .mapToLong(this::countByEffect)
                     .sum();
         }
     }
 
-    /** Takes a number of checks. */
+    /** Receives the number of new checks for each app, store and reason. */
     @FunctionalInterface
     public interface CheckTaker {
-        /** Of one app; the store is null for all that are not configured. */
+        /** Receives the number of new checks of one app. The store is null for all stores that are not configured. */
         void take(String app, @Nullable StoreKey store, Reason reason, long checks);
     }
 
@@ -160,18 +169,18 @@ public final class CheckCounters {
         tally(request).add(verdict);
     }
 
-    /** Where checks like this one are counted; to be looked up anew after a second. */
+    /** Returns the counters for this check's app and store. Callers may cache the result for at most a second. */
     public Tally tally(CheckRequest request) {
         LiveStore store = stores.find(request.storeType(), request.storeName());
         StoreKey key = store == null ? null : store.key();
-        Tally known = tallies.get(new Pair(request.app(), key));
-        if (known == null && !hasRoom(request.app(), key)) {
-            known = tallies.get(new Pair(OTHER, key));
+        Tally existing = tallies.get(new Pair(request.app(), key));
+        if (existing == null && !hasRoom(request.app(), key)) {
+            existing = tallies.get(new Pair(OTHER, key));
         }
-        return known == null ? newTally(request.app(), key) : known;
+        return existing == null ? newTally(request.app(), key) : existing;
     }
 
-    /** Whether a new pair can be told apart. */
+    /** Returns true if the limits allow separate counters for this app and store. */
     private boolean hasRoom(String app, @Nullable StoreKey store) {
         return !app.isEmpty()
                 && !app.equals(OTHER)
@@ -180,25 +189,28 @@ public final class CheckCounters {
     }
 
     private synchronized Tally newTally(String app, @Nullable StoreKey store) {
-        boolean isApart = hasRoom(app, store);
-        // No app has this count, so that the next review notes when it was there, also if nothing was counted of it.
-        if (isApart && apps.putIfAbsent(app, new Activity(-1, 0)) == null) {
+        boolean hasOwnCounters = hasRoom(app, store);
+        // No real count is -1, so the next review records the app as active, even if none of its checks was counted.
+        if (hasOwnCounters && apps.putIfAbsent(app, new Activity(-1, 0)) == null) {
             tallies.put(new Pair(app, null), new Tally());
         }
         Tally added = new Tally();
-        Tally known = tallies.putIfAbsent(new Pair(isApart ? app : OTHER, store), added);
-        if (known == null && isApart) {
+        Tally existing = tallies.putIfAbsent(new Pair(hasOwnCounters ? app : OTHER, store), added);
+        if (existing == null && hasOwnCounters) {
             pairs++;
         }
-        return known == null ? added : known;
+        return existing == null ? added : existing;
     }
 
-    /** The stores are other ones than before. */
+    /** Retires the check counters of stores that a reload has removed. */
     public synchronized void storesChanged() {
         retire(pair -> pair.store != null && stores.find(pair.store) == null, pair -> new Pair(pair.app, REMOVED));
     }
 
-    /** Has apps go that have been silent for long, where others need their room. Takes milliseconds at most. */
+    /**
+     * Records which apps are active, and evicts idle apps if the counter limits are reached. Takes milliseconds at
+     * most.
+     */
     public synchronized void review(long nowNanos) {
         Map<String, Long> checks = new HashMap<>();
         tallies.forEach((pair, tally) -> checks.merge(pair.app, tally.count(), Long::sum));
@@ -214,13 +226,13 @@ public final class CheckCounters {
         }
     }
 
-    /** What was counted of pairs that are gone is added to what others have left, so that no sum shrinks. */
-    private void retire(Predicate<Pair> isGone, UnaryOperator<Pair> heir) {
-        for (Map<Pair, Tally> all : List.of(tallies, past)) {
+    /** Moves the counts of evicted apps or removed stores into the retired totals, so that no total decreases. */
+    private void retire(Predicate<Pair> isGone, UnaryOperator<Pair> retiredKey) {
+        for (Map<Pair, Tally> all : List.of(tallies, retired)) {
             for (Map.Entry<Pair, Tally> each : List.copyOf(all.entrySet())) {
                 if (isGone.test(each.getKey())) {
                     all.remove(each.getKey());
-                    past.computeIfAbsent(heir.apply(each.getKey()), added -> new Tally())
+                    retired.computeIfAbsent(retiredKey.apply(each.getKey()), added -> new Tally())
                             .add(each.getValue());
                 }
             }
@@ -230,14 +242,14 @@ public final class CheckCounters {
                 .count();
     }
 
-    /** What is counted at present, of all apps that are told apart and of the others together. */
+    /** Returns the current check counters of each app and store, including those of the app {@code other}. */
     synchronized Map<Pair, Tally> tallies() {
         return Map.copyOf(tallies);
     }
 
     /**
-     * For who wants to know of checks as time passes: hands over at each call what was counted since the one before, or since now.
-     * Counting costs no more for it. Takes a millisecond at most. For one thread; several may each have their own.
+     * Creates a reader that, at each call, reports the checks counted since its previous call or its creation. Readers
+     * add no cost to counting, and a call takes at most a millisecond. Each reader is confined to one thread.
      */
     public Consumer<CheckTaker> reader() {
         Map<Tally, long[]> read = new HashMap<>();
@@ -247,7 +259,7 @@ public final class CheckCounters {
             present.forEach((pair, tally) -> {
                 long[] before = read.computeIfAbsent(tally, added -> new long[REASONS.length]);
                 for (int i = 0; i < REASONS.length; i++) {
-                    long now = tally.effect(REASONS[i]);
+                    long now = tally.countByEffect(REASONS[i]);
                     if (now > before[i]) {
                         taker.take(pair.app, pair.store, REASONS[i], now - before[i]);
                         before[i] = now;
@@ -268,18 +280,21 @@ public final class CheckCounters {
             }
         });
         for (Reason reason : REASONS) {
-            long count = Stream.concat(tallies.values().stream(), past.values().stream())
+            long count = Stream.concat(tallies.values().stream(), retired.values().stream())
                     .mapToLong(tally -> tally.count(reason))
                     .sum();
             metrics.add("freno_verdicts_total", count, reason.name());
         }
     }
 
-    /** Adds {@code check.<app>.total} and its likes, for each app and store, for each app, and for all together. */
+    /**
+     * Adds the variables {@code check.<app>.total}, {@code .error} and {@code .internal-error}: per app and store, per
+     * app, and in total.
+     */
     public synchronized void addTo(Map<String, Number> vars) {
-        for (Map<Pair, Tally> all : List.of(tallies, past)) {
+        for (Map<Pair, Tally> all : List.of(tallies, retired)) {
             all.forEach((pair, tally) -> {
-                // An app may have the name of the total.
+                // A client may name its app "any", which is also the name of the total.
                 boolean isTotal = pair.app.equals(GONE) || (pair.app + ".").startsWith(ANY + ".");
                 for (String app : isTotal ? List.of(ANY) : List.of(ANY, pair.app)) {
                     add(vars, "check." + app, tally);

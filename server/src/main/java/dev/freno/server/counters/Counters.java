@@ -9,15 +9,17 @@ import dev.freno.server.stores.check.Stores;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
-/** All that a node counts and remembers about itself. Thread-safe. */
+/** Holds all counters and health records that a node keeps about itself. Thread-safe. */
 public final class Counters implements AutoCloseable {
-    /** How often to look whether a leader is known: a change of leadership may be over before anybody reads the metrics. */
+    /**
+     * How often to sample whether the group has a leader. A failover may be over before the metrics are next scraped.
+     */
     static final Duration LEADER_TICK = Duration.ofMillis(100);
 
     /** The result of reading the configuration again. */
     public enum Reload {
         APPLIED,
-        /** What was read is wrong: the node goes on as before. */
+        /** The reloaded configuration is invalid, so the node keeps its previous configuration. */
         REFUSED
     }
 
@@ -48,7 +50,7 @@ public final class Counters implements AutoCloseable {
         this.recentApps = new RecentApps(moments);
     }
 
-    /** Begins the health checks, and all else that has to be done again and again; once. */
+    /** Starts the periodic tasks: health checks, leader sampling and eviction of idle apps. Call this method once. */
     public void start() {
         worker.repeatAfter(HealthMonitor.INTERVAL, () -> health.tick(moments.now()));
         worker.repeatAfter(LEADER_TICK, () -> lookForLeader(moments.now()));
@@ -56,7 +58,10 @@ public final class Counters implements AutoCloseable {
                 CheckCounters.REVIEW, () -> checks.review(moments.now().nanos()));
     }
 
-    /** Counts the time since the last call if there is no leader now; on one thread. */
+    /**
+     * Adds the time since the previous call to the leaderless time, if no leader is known now. Call from one thread
+     * only.
+     */
     void lookForLeader(Moment now) {
         if (group.status().leader() == null) {
             withoutLeaderNanos.add(now.nanos() - lookedForLeaderNanos);
@@ -64,13 +69,13 @@ public final class Counters implements AutoCloseable {
         lookedForLeaderNanos = now.nanos();
     }
 
-    /** The stores are other ones than before. */
+    /** Updates the counters and the health records after the set of stores has changed. */
     public void storesChanged() {
         checks.storesChanged();
         health.storesChanged();
     }
 
-    /** Counts that this node began or ceased to lead. */
+    /** Counts one change of this node's role, from follower to leader or back. */
     public void leadershipChanged() {
         leadershipChanges.increment();
     }
@@ -79,7 +84,7 @@ public final class Counters implements AutoCloseable {
         return leadershipChanges.sum();
     }
 
-    /** How long this node has known no leader, in all. */
+    /** Returns the total time during which this node has had no known leader. */
     public Duration withoutLeader() {
         return Duration.ofNanos(withoutLeaderNanos.sum());
     }
@@ -104,12 +109,12 @@ public final class Counters implements AutoCloseable {
         return forwards;
     }
 
-    /** Of one in so many checks, from the first look at it until its answer is on its way. */
+    /** Returns the latency of a sample of checks, measured from reading the request until sending the response. */
     public Latency checkLatency() {
         return checkLatency;
     }
 
-    /** Of commands, from proposing them to the group until they are committed. */
+    /** Returns the latency of commands, measured from their proposal to the group until their commit. */
     public Latency commitLatency() {
         return commitLatency;
     }
@@ -126,7 +131,7 @@ public final class Counters implements AutoCloseable {
         return health;
     }
 
-    /** Adds what is counted, but for latencies. */
+    /** Writes all counters of the node to the metrics, except for latencies. */
     public void addTo(MetricWriter metrics) {
         checks.addTo(metrics);
         probes.addTo(metrics);

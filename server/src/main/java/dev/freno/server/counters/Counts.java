@@ -29,7 +29,7 @@ public final class Counts<E extends Enum<E>> {
         return counts.values().stream().mapToLong(LongAdder::sum).sum();
     }
 
-    /** Adds a sample for each constant, whose name is the metric's only label, or its last one. */
+    /** Writes one metric sample per enum constant, with the constant's lower-case name as the last label. */
     public void addTo(MetricWriter metrics, String metric, String... firstLabel) {
         counts.forEach((constant, count) -> {
             String name = constant.name().toLowerCase(Locale.ROOT);

@@ -2,29 +2,29 @@ package dev.freno.server.counters;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what a node that does not lead passes to the leader, by what came of it. Thread-safe. */
+/** Counts the requests that a follower forwards to the leader, by outcome. Thread-safe. */
 public final class ForwardMeters {
     private final Counts<Outcome> checks = new Counts<>(Outcome.class);
     private final Counts<Outcome> commands = new Counts<>(Outcome.class);
     private final LongAdder pending = new LongAdder();
 
-    /** What is passed on. */
+    /** The type of a request that is forwarded to the leader. */
     public enum Kind {
         CHECK,
         COMMAND
     }
 
-    /** How it ended. */
+    /** The result of forwarding a request to the leader. */
     public enum Outcome {
-        /** The leader answered. */
+        /** The leader has responded to the forwarded request. */
         ANSWERED,
-        /** This node had become the leader, and did it itself. */
+        /** This node became the leader in the meantime, and handled the request itself. */
         DONE_HERE,
-        /** No leader could be asked; nothing has happened. */
+        /** No leader could be reached, so the request had no effect. */
         NO_LEADER,
-        /** Too many were under way; nothing has happened. */
+        /** Too many forwarded requests were pending, so the request was rejected without effect. */
         BUSY,
-        /** It was sent, and no answer came. */
+        /** The request was sent to the leader, but no response arrived. */
         UNKNOWN
     }
 

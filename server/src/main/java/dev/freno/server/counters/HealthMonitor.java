@@ -16,18 +16,17 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * Asks for each store, as the app {@code freno}, whether it is fine, and remembers when it last was. These checks are
- * internal: no rule stops them, they leave no low-priority mark, and a share domain does not count. They are counted as
- * any other check.
+ * Checks each store periodically as the app {@code freno}, and records when the store was last healthy. These internal
+ * checks ignore throttles and share domains, and do not hold back low-priority apps. They are counted like other
+ * checks.
  *
- * <p>Where this node does not lead, no check says how a store is. What its own probes have read does, so that a node that
- * begins to lead does not call stores unhealthy that were well all the time; nothing is counted then. Nor is it where a store
- * is dormant and its values are old for no other reason.
+ * <p>A follower cannot answer checks, so it judges health by its own probes, and counts nothing. Otherwise a new leader
+ * would report healthy stores as long unhealthy. Checks that find a dormant store stale are not counted either.
  *
- * <p>One thread ticks; reading is thread-safe.
+ * <p>Only one thread may call {@link #tick}; reading is thread-safe.
  */
 public final class HealthMonitor {
-    /** How often each store is to be asked about. */
+    /** The interval between two internal health checks of a store. */
     public static final Duration INTERVAL = Duration.ofMillis(250);
 
     private final Stores stores;
@@ -44,14 +43,14 @@ public final class HealthMonitor {
         storesChanged();
     }
 
-    /** The stores are other ones than before; one that has taken the place of another of its name goes on with its health. */
+    /** Adds and removes health records after a reload. A reconfigured store keeps the record under its name. */
     public void storesChanged() {
         Moment now = moments.now();
         lastHealthy.keySet().retainAll(stores.all().stream().map(LiveStore::key).collect(Collectors.toSet()));
         stores.all().forEach(store -> lastHealthy.putIfAbsent(store.key(), now));
     }
 
-    /** Asks about every store once. */
+    /** Runs one internal health check of every store. */
     public void tick(Moment now) {
         for (LiveStore store : stores.all()) {
             if (isHealthy(store, now)) {
@@ -73,14 +72,14 @@ public final class HealthMonitor {
     }
 
     /**
-     * When each store was last found healthy, that is, when an internal check of it was last allowed. One that never was counts from the
-     * node's start, so that it looks as unhealthy as it is.
+     * Returns the time at which each store last passed an internal health check. A store that has never passed has the
+     * time at which it was added, usually the node's start.
      */
     public SortedMap<StoreKey, Moment> lastHealthy() {
         return new TreeMap<>(lastHealthy);
     }
 
-    /** Whole seconds since then, 0 or more, by the monotonic clock. */
+    /** Returns the whole seconds since a store was last healthy, by the monotonic clock; never negative. */
     public static long secondsSince(Moment lastHealthy, Moment now) {
         return Math.max(0, now.nanos() - lastHealthy.nanos()) / 1_000_000_000L;
     }

@@ -5,8 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts the HTTP checks of hosts, by what came of them: a status, {@code error} or {@code skip}. Statuses are what hosts
- * choose to send, so only {@link #MAX_STATUSES} of them are told apart; further ones count as {@code other}. Thread-safe.
+ * Counts the HTTP health checks of hosts by result: an HTTP status, {@code error} or {@code skip}. Hosts can send any
+ * status, so only {@link #MAX_STATUSES} statuses get their own counter, and the rest count as {@code other}.
+ * Thread-safe.
  */
 public final class HostCheckMeters implements HostCheckObserver {
     public static final int MAX_STATUSES = 50;
@@ -15,8 +16,8 @@ public final class HostCheckMeters implements HostCheckObserver {
     private final int maxResults = results.size() + MAX_STATUSES;
 
     private synchronized void count(String result, long more) {
-        boolean isToldApart = results.containsKey(result) || results.size() < maxResults;
-        results.merge(isToldApart ? result : "other", more, Long::sum);
+        boolean hasOwnCounter = results.containsKey(result) || results.size() < maxResults;
+        results.merge(hasOwnCounter ? result : "other", more, Long::sum);
     }
 
     @Override

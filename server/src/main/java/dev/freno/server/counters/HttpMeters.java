@@ -3,9 +3,9 @@ package dev.freno.server.counters;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
-/** Counts answers, connections and failures of the HTTP side. Thread-safe. */
+/** Counts the responses, connections and handler failures of the HTTP server. Thread-safe. */
 public final class HttpMeters {
-    /** Statuses have three digits. */
+    /** The size of the counter array, which is indexed by the three-digit HTTP status. */
     private static final int STATUSES = 1000;
 
     private final LongAdder[] answers =
@@ -14,27 +14,27 @@ public final class HttpMeters {
     private final LongAdder cut = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
-    /** An answer with this status, one of the few that freno gives. */
+    /** Counts an HTTP response with this status. */
     public void answered(int status) {
         answers[status].increment();
     }
 
-    /** A connection sent its first request. */
+    /** Counts an HTTP connection as open, when it has sent its first request. */
     public void opened() {
         connections.increment();
     }
 
-    /** A connection that had sent a request is gone. */
+    /** Counts the end of an HTTP connection that had sent at least one request. */
     public void closed() {
         connections.decrement();
     }
 
-    /** A connection was cut because its client was too slow, too big or silent. */
+    /** Counts a connection that freno has closed because the client was too slow, was idle, or sent too much. */
     public void cut() {
         cut.increment();
     }
 
-    /** A handler failed by a bug of ours. */
+    /** Counts an HTTP handler that has failed because of a bug in freno. */
     public void handlerFailed() {
         failures.increment();
     }

@@ -2,7 +2,7 @@ package dev.freno.server.counters;
 
 import java.util.function.LongConsumer;
 
-/** Passes on how long something took, once it has a listener. Thread-safe. */
+/** Passes latency measurements to a listener, and discards them until a listener is set. Thread-safe. */
 public final class Latency {
     private volatile LongConsumer listener = nanos -> {};
 
@@ -10,7 +10,7 @@ public final class Latency {
         listener.accept(nanos);
     }
 
-    /** Sets the listener, which must be quick. */
+    /** Sets the listener for latencies in nanoseconds. The listener must return quickly. */
     public void listen(LongConsumer latest) {
         listener = latest;
     }

@@ -1,14 +1,14 @@
 package dev.freno.server.counters;
 
-/** Takes the numbers of a node at one instant. */
+/** Receives a snapshot of a node's metrics, one sample at a time. */
 @FunctionalInterface
 public interface MetricWriter {
     /**
-     * Adds a number.
+     * Adds one sample of a metric.
      *
-     * @param name of a metric that is described
-     * @param value NaN where there is none
-     * @param labels their values, in the order of the description
+     * @param name the name of a declared metric
+     * @param value the sample's value; NaN if there is none
+     * @param labels the label values, in the order of the metric's declaration
      */
     void add(String name, Number value, String... labels);
 }

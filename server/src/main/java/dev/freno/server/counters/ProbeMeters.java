@@ -4,7 +4,7 @@ import dev.freno.core.reading.FailureKind;
 import dev.freno.server.stores.probe.ProbeObserver;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts questions to servers, since the node's start. Thread-safe. */
+/** Counts the successful and failed probes of database servers since the node's start. Thread-safe. */
 public final class ProbeMeters implements ProbeObserver {
     private final Counts<FailureKind> failures = new Counts<>(FailureKind.class);
     private final LongAdder successes = new LongAdder();
@@ -21,7 +21,7 @@ public final class ProbeMeters implements ProbeObserver {
         failures.add(kind, 1);
     }
 
-    /** Of those that brought a value. */
+    /** Returns the latency of successful probes. */
     public Latency latency() {
         return latency;
     }

@@ -14,42 +14,42 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has asked lately: an app and where it asked from. At most {@link #MAX_ENTRIES} are kept, each for {@link #KEPT}
- * after its last check; a flood of new ones does not push out those that keep asking. Once there are as many, no more than
- * {@link #MAX_ADMISSIONS} new ones a second get the chance to take the place of an old one, so that a flood costs one
- * look-up for each check; others are taken up when they ask in a calmer second.
+ * Records which apps have recently sent checks, and from which addresses. Keeps at most {@link #MAX_ENTRIES} entries,
+ * each for {@link #KEPT} after its last check. A flood of new names does not evict regular clients. When the cache is
+ * full, only {@link #MAX_ADMISSIONS} new entries per second are considered, so a flood costs one look-up per check;
+ * other clients are added at a later check.
  *
- * <p>Thread-safe. Seeing a known one again costs a look-up and, once a second, a write.
+ * <p>Thread-safe. A check from a known client costs one look-up, and one write per second.
  */
 public final class RecentApps {
-    /** The most entries kept. */
+    /** The maximum number of pairs of app and client address that are remembered. */
     public static final int MAX_ENTRIES = 10_000;
 
-    /** Among how many new ones of a second, once there are {@link #MAX_ENTRIES}, the regular ones are told from others. */
+    /** The number of new clients per second that may compete for a cache entry once {@link #MAX_ENTRIES} is reached. */
     public static final int MAX_ADMISSIONS = 100;
 
-    /** How long an entry is kept after its last check. */
+    /** How long an app and its address are remembered after their last check. */
     public static final Duration KEPT = Duration.ofHours(24);
 
-    /** The longest remote name kept; what is longer is cut. */
+    /** The maximum length of a stored client address. Longer addresses are truncated. */
     public static final int MAX_REMOTE_LENGTH = 64;
 
     private final Moments moments;
-    /** When each asked last, in seconds since 1970. */
-    private final Cache<Asker, Long> sightings;
+    /** The time of the last check from each app and address, in seconds since the epoch. */
+    private final Cache<AppAndAddress, Long> lastChecks;
 
-    /** How many new ones were taken up in the newest second in which there was no room. */
+    /** The number of new clients admitted to the full cache during {@link #admissionSecond}. */
     private final AtomicInteger admissions = new AtomicInteger();
 
     private volatile long admissionSecond;
-    private volatile @Nullable ByName byName;
+    private volatile @Nullable LastChecksByApp byName;
 
-    private record Asker(String app, String remote) {}
+    private record AppAndAddress(String app, String remote) {}
 
-    private record ByName(long madeSeconds, Map<String, Long> lastSeconds) {}
+    private record LastChecksByApp(long madeSeconds, Map<String, Long> lastSeconds) {}
 
     /**
-     * The last check of one asker.
+     * The time of the last check that an app has sent from one address.
      *
      * @param checkedAtEpoch seconds since 1970-01-01T00:00Z
      * @param minutesSinceChecked whole minutes, 0 or more
@@ -58,7 +58,7 @@ public final class RecentApps {
 
     public RecentApps(Moments moments) {
         this.moments = moments;
-        this.sightings = Caffeine.newBuilder()
+        this.lastChecks = Caffeine.newBuilder()
                 .maximumSize(MAX_ENTRIES)
                 .expireAfterAccess(KEPT)
                 .ticker(() -> moments.now().nanos())
@@ -67,22 +67,22 @@ public final class RecentApps {
     }
 
     /**
-     * An app asked. Of several checks within a second one is enough.
+     * Records a check from an app. One call per second is enough for each app and address.
      *
-     * @param remote where from: an address, or what a proxy said it was
-     * @param now the present instant
+     * @param remote the client's address, possibly as reported by a proxy
+     * @param now the current time
      */
     public void saw(String app, String remote, Moment now) {
         Long seconds = now.epochMillis() / 1000;
-        Asker asker = new Asker(app, remote(remote));
-        Long known = sightings.getIfPresent(asker);
-        if (known == null ? isAdmitted(seconds) : !known.equals(seconds)) {
-            sightings.put(asker, seconds);
+        AppAndAddress client = new AppAndAddress(app, remote(remote));
+        Long cached = lastChecks.getIfPresent(client);
+        if (cached == null ? isAdmitted(seconds) : !cached.equals(seconds)) {
+            lastChecks.put(client, seconds);
         }
     }
 
     private boolean isAdmitted(long seconds) {
-        if (sightings.estimatedSize() < MAX_ENTRIES) {
+        if (lastChecks.estimatedSize() < MAX_ENTRIES) {
             return true;
         }
         if (admissionSecond != seconds) {
@@ -92,7 +92,7 @@ public final class RecentApps {
         return admissions.get() < MAX_ADMISSIONS && admissions.incrementAndGet() <= MAX_ADMISSIONS;
     }
 
-    /** Where somebody asks from, as it is kept: cut where it is long, and in printable ASCII. */
+    /** Returns a client address as it is stored: truncated, and reduced to printable ASCII. */
     public static String remote(String remote) {
         String cut = remote.substring(0, Math.min(remote.length(), MAX_REMOTE_LENGTH));
         for (int i = 0; i < cut.length(); i++) {
@@ -104,46 +104,46 @@ public final class RecentApps {
     }
 
     /**
-     * Those who asked, by {@code app/remote}.
+     * Returns the last check of each recent client, keyed by {@code app/remote}.
      *
-     * @param lastMinutes only those who asked within so many minutes; 0 for all
+     * @param lastMinutes include only clients with a check within this many minutes; 0 for all
      */
     public SortedMap<String, LastCheck> report(long lastMinutes) {
         Moment now = moments.now();
         SortedMap<String, LastCheck> report = new TreeMap<>();
-        sightings.cleanUp();
-        sightings.asMap().forEach((asker, seconds) -> {
+        lastChecks.cleanUp();
+        lastChecks.asMap().forEach((client, seconds) -> {
             long minutes = Math.max(0, now.epochMillis() / 1000 - seconds) / 60;
             if (lastMinutes <= 0 || minutes <= lastMinutes) {
-                report.put(asker.app() + "/" + asker.remote(), new LastCheck(seconds, minutes));
+                report.put(client.app() + "/" + client.remote(), new LastCheck(seconds, minutes));
             }
         });
         return report;
     }
 
     /**
-     * When each app last asked, in seconds since 1970, by its {@linkplain AppName#folded folded} name, and that of each more general one
-     * that it belongs to. Made anew once a second at most.
+     * Returns the time of each app's last check in epoch seconds, by its {@linkplain AppName#folded folded} name and by
+     * each more general app name that covers it. The map is rebuilt at most once a second.
      *
-     * @return null where there have been so many that one may be missing
+     * @return null if the cache is full, so that an app may be missing
      */
     public @Nullable Map<String, Long> lastSeconds() {
         long now = moments.now().epochMillis() / 1000;
-        ByName known = byName;
-        if (known == null || known.madeSeconds() != now) {
+        LastChecksByApp cached = byName;
+        if (cached == null || cached.madeSeconds() != now) {
             Map<String, Long> last = new HashMap<>();
-            sightings
+            lastChecks
                     .asMap()
-                    .forEach((asker, seconds) ->
-                            AppName.governing(asker.app()).forEach(name -> last.merge(name, seconds, Math::max)));
+                    .forEach((client, seconds) ->
+                            AppName.governing(client.app()).forEach(name -> last.merge(name, seconds, Math::max)));
             last.remove(AppName.ALL);
-            known = new ByName(now, Map.copyOf(last));
-            byName = known;
+            cached = new LastChecksByApp(now, Map.copyOf(last));
+            byName = cached;
         }
-        return size() < MAX_ENTRIES ? known.lastSeconds() : null;
+        return size() < MAX_ENTRIES ? cached.lastSeconds() : null;
     }
 
     public long size() {
-        return sightings.estimatedSize();
+        return lastChecks.estimatedSize();
     }
 }

@@ -1,5 +1,10 @@
 /**
- * What a node counts: checks, questions to servers, answers over HTTP, and which apps have asked lately. Each counter is thread-safe, and\n * cheap enough for every request.
+ * A node's counters: checks, probes, HTTP responses, and the apps that have recently sent checks. Each counter is
+ * thread-safe, and cheap enough to update on every request.
+ *
+ * <p>For example, an allowed check of {@code mysql/main} by the app {@code archiver} increments one counter in
+ * {@link dev.freno.server.counters.CheckCounters}. When the metrics are read, that counter is passed to a
+ * {@link dev.freno.server.counters.MetricWriter} as {@code freno_checks_total}, with app, store and outcome as labels.
  */
 @NullMarked
 package dev.freno.server.counters;

@@ -3,6 +3,7 @@ package dev.freno.server.events;
 import dev.freno.core.rules.AppRule;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.rules.SkippedHost;
+import dev.freno.server.events.Event.Kind;
 import dev.freno.server.events.Event.Sender;
 import dev.freno.server.events.Event.Topic;
 import dev.freno.server.net.Fields;
@@ -15,18 +16,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event in words, with all that it can be found by. As JSON on one line it is the same on disk, in answers and between nodes.
+ * An event as it is stored and shown: one sentence, and the fields by which it can be searched. The same one-line JSON
+ * is used on disk, in HTTP responses and between nodes.
  *
  * <p>Immutable.
  *
- * @param id names it among all events of a group: the start of its node, and its number there
- * @param at when it happened, by the wall clock of its node
+ * @param id unique within the group: the start time of the node, and a sequence number
+ * @param at when the event happened, by the node's wall clock
  * @param text one sentence
- * @param node who tells it
- * @param store {@code type/name}, or the name alone where a rule is limited to it; null where it concerns none, as host and app
- * @param by who did it; null where nobody did, or nobody knows who
- * @param from where from, null where that is not known
- * @param reason why, in the words of the one who did it; null where none were given
+ * @param node the node that reported the event
+ * @param store {@code type/name}, or the bare name if a rule uses that; null if the event concerns no store. Host and
+ *     app can be null likewise
+ * @param by the user or token that caused the event; null if there is none, or it is unknown
+ * @param from the client's address; null if it is unknown
+ * @param reason the reason that the user gave for a command; null if none was given
  */
 public record Entry(
         String id,
@@ -44,31 +47,15 @@ public record Entry(
     public static final Comparator<Entry> NEWEST_FIRST =
             Comparator.comparing(Entry::at).reversed();
 
-    /** The longest text, in characters. */
+    /** The maximum length of an event's text, in characters. Longer texts are truncated. */
     static final int MAX_TEXT = 1_000;
-
-    /** What an event is, for who looks through many. The names are part of the HTTP contract. */
-    public enum Kind {
-        /** A store refuses writes, because it is behind. */
-        BEHIND,
-        /** Something gives no answer. */
-        FAILING,
-        /** It is well again. */
-        OK,
-        /** Somebody did it, or tried to. */
-        HAND,
-        /** Which hosts a store has, and how they are asked. */
-        HOSTS,
-        GROUP,
-        CONFIG
-    }
 
     public Entry {
         Stream.of(at, kind, topic, node).forEach(Objects::requireNonNull);
         text = text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT - 1) + "…";
     }
 
-    /** Of something that can be found by no name. */
+    /** Creates an event entry that refers to no store, host, app or user. */
     public Entry(String id, long atMillis, Kind kind, Topic topic, String text, String node) {
         this(id, Instant.ofEpochMilli(atMillis), kind, topic, text, node, null, null, null, null, null, null);
     }
@@ -91,7 +78,7 @@ public record Entry(
             default -> {}
         }
         String text = event.textForOthers(node);
-        // A sentence begins with a capital letter, but names stay as they are.
+        // Capitalize the sentence, unless it begins with the name of a store, host, app or node.
         String member = event instanceof Event.MemberAnswers it ? it.member() : node;
         boolean beginsWithName =
                 Stream.of(store, host, app, member).anyMatch(name -> name != null && text.startsWith(name.toString()));
@@ -115,7 +102,7 @@ public record Entry(
         return at.toEpochMilli();
     }
 
-    /** One line, without a newline. What is not known is left out. */
+    /** Serializes the entry as one line of JSON, without a newline, omitting null fields. */
     public String json() {
         return JsonWriter.plainObject()
                 .put("Id", id)
@@ -134,13 +121,17 @@ public record Entry(
                 .text();
     }
 
-    /** Null where the line is none, or of a version that knows other events. */
+    /**
+     * Parses a JSON line. Returns null if the line is invalid, or has an event type or topic unknown to this version.
+     */
     public static @Nullable Entry parse(String line) {
         Fields json = Fields.of(line);
         return json == null ? null : of(json);
     }
 
-    /** Null where this version does not understand it. */
+    /**
+     * Converts a JSON object into an entry. Returns null if a required field is missing, or unknown to this version.
+     */
     public static @Nullable Entry of(Fields json) {
         if (!json.has("Text") || !json.has("Node")) {
             return null;

@@ -8,42 +8,42 @@ import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleCommand;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
-import dev.freno.server.events.Entry.Kind;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Something that happened. Its sentence can be understood without the events before it.
+ * A change that is reported to operators, such as a host failing. Each event's text must be understandable without the
+ * earlier events.
  *
  * <p>Immutable.
  */
 public sealed interface Event {
     /**
-     * Who sent a request, and from where, as far as this node can tell for sure.
+     * The verified identity and address of the client that has sent a request.
      *
-     * @param who the user, token or certificate; null if the sender did not log in
-     * @param client the address that the request comes from: the peer's, or what a trusted proxy says
+     * @param who the name of the user, token or certificate; null for an anonymous client
+     * @param client the client's address: the TCP peer, or the address that a trusted proxy has forwarded
      * @param peer the address at the other end of the connection
      */
     record Sender(@Nullable String who, String client, String peer) {}
 
-    /** What became of a request, for people. */
+    /** The result of a command, as reported to operators. */
     sealed interface Outcome {
         Outcome DONE = new Done();
 
-        /** It is in force. */
+        /** The command has taken effect. */
         record Done() implements Outcome {}
 
-        /** Nothing has changed. */
+        /** The command was not carried out, and nothing has changed. */
         record NotDone(String why) implements Outcome {}
 
-        /** It may or may not come into force. */
+        /** The command may or may not take effect, for example because its response timed out. */
         record Unknown(String why) implements Outcome {}
     }
 
-    /** What an event is about: readers bound and filter by it. */
+    /** The subject area of an event. Events are filtered and rate-limited by topic. */
     enum Topic {
         STORES,
         HOSTS,
@@ -52,6 +52,25 @@ public sealed interface Event {
         CONFIGURATION,
         ACCESS,
         GROUP
+    }
+
+    /**
+     * The coarse category of an event, for scanning and filtering lists. The constants' names are part of the HTTP
+     * contract.
+     */
+    enum Kind {
+        /** A store refuses writes because of a metric's value, such as the replication lag. */
+        BEHIND,
+        /** A host, a store or host discovery has begun to fail. */
+        FAILING,
+        /** A host, a store or host discovery has recovered. */
+        OK,
+        /** A manual action: a rule was set, removed or has expired, or a login or command was refused. */
+        HAND,
+        /** A store's list of hosts or its probe interval has changed. */
+        HOSTS,
+        GROUP,
+        CONFIG
     }
 
     default Topic topic() {
@@ -66,7 +85,7 @@ public sealed interface Event {
         };
     }
 
-    /** What it is, for who looks through many. */
+    /** Returns the coarse category of this event, for scanning and filtering lists of events. */
     default Kind kind() {
         return switch (this) {
             case StoreRefuses it when it.cause().reason().hasValue() -> Kind.BEHIND;
@@ -80,7 +99,7 @@ public sealed interface Event {
         };
     }
 
-    /** How much it matters in the log. */
+    /** Returns the log level of this event. */
     default Level level() {
         return switch (this) {
             case ConfigurationRefused _ -> Level.ERROR;
@@ -92,40 +111,41 @@ public sealed interface Event {
         };
     }
 
-    /** The sentence, without a full stop. */
+    /** Describes the event in one sentence without a full stop, for the node's log. */
     String text();
 
     /**
-     * The same for other readers than those of this node's log.
+     * Describes the event for readers outside this node's log, such as the event journal and webhooks.
      *
-     * @param node how the group names this one
+     * @param node this node's name in the group
      */
     default String textForOthers(String node) {
         return text();
     }
 
-    /** The store that it is about, null for none. */
+    /** Returns the store that the event concerns, or null if there is none. */
     default @Nullable StoreKey store() {
         return null;
     }
 
-    /** The host that it is about, null for none. */
+    /** Returns the database host that the event concerns, or null if there is none. */
     default @Nullable InstanceKey host() {
         return null;
     }
 
-    /** Who caused it; null if no person did, or if it is not known. */
+    /** Returns the client that caused the event, or null if no client did, or the client is unknown. */
     default @Nullable Sender sender() {
         return null;
     }
 
-    /** Whether stores take writes. */
+    /** An event about a store as a whole, such as the store beginning to refuse writes. */
     sealed interface OfStore extends Event {}
 
     /**
-     * A store begins to refuse writes, for this finding.
+     * A store has begun to refuse writes.
      *
-     * @param unit of its value, null for a number
+     * @param cause the finding that makes the store refuse
+     * @param unit the unit of the finding's value; null for a plain number
      */
     record StoreRefuses(
             StoreKey store, Finding cause, @Nullable String unit) implements OfStore {
@@ -140,7 +160,7 @@ public sealed interface Event {
         }
     }
 
-    /** A store takes writes again, or for the first time. */
+    /** A store accepts writes again, or for the first time. */
     record StoreTakes(StoreKey store, Duration refusedFor) implements OfStore {
         @Override
         public String text() {
@@ -148,7 +168,7 @@ public sealed interface Event {
         }
     }
 
-    /** Nobody asks about a store, so that its hosts are asked slowly: once in an interval. */
+    /** A store has become dormant: no client checks it, so its hosts are probed only at a longer interval. */
     record StoreDormant(StoreKey store, Duration interval) implements OfStore {
         @Override
         public String text() {
@@ -156,7 +176,7 @@ public sealed interface Event {
         }
     }
 
-    /** Somebody asks about a dormant store. */
+    /** A client has checked a dormant store, so its hosts are probed at the normal interval again. */
     record StoreAwake(StoreKey store, Duration interval) implements OfStore {
         @Override
         public String text() {
@@ -165,11 +185,11 @@ public sealed interface Event {
     }
 
     /**
-     * While a store refuses writes, much of what is written comes from an account, and nobody asks who writes by it.
+     * While a store refuses writes, a database account causes much of the write load, but its apps send no checks.
      *
-     * @param apps that write by the account
-     * @param share of all that is written, 0 to 1
-     * @param silentFor for how long none of them has asked
+     * @param apps the apps that write with the account
+     * @param share the account's share of all writes, from 0 to 1
+     * @param silentFor the time for which none of these apps has sent a check
      */
     record SilentWriter(StoreKey store, String account, List<String> apps, double share, Duration silentFor)
             implements OfStore {
@@ -179,21 +199,21 @@ public sealed interface Event {
         }
     }
 
-    /** Single hosts of a store. */
+    /** An event about a single host of a store. */
     sealed interface OfHost extends Event {}
 
     /**
-     * A host gives no value any more, or refuses the login for another reason than it did.
+     * The probes of a host have begun to fail, or the host refuses the login for a new reason.
      *
-     * @param why for operators; its text may name accounts
+     * @param why the reason for operators, whose text may name database accounts
      */
     record HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, Note why) implements OfHost {
-        /** One of which only people understand the reason. */
+        /** Creates a host failure event whose reason is free text, without a known {@link Cause}. */
         public HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, String detail) {
             this(store, host, metric, failure, Note.of(detail));
         }
 
-        /** The reason in words. */
+        /** Returns the reason for the host's failure as text. */
         public String detail() {
             return why.text();
         }
@@ -203,7 +223,7 @@ public sealed interface Event {
             return textWith(why.text());
         }
 
-        /** The text of the reason may name accounts, and a known cause names none. */
+        /** Describes the failure by its known cause only, because the full error text may name database accounts. */
         @Override
         public String textForOthers(String node) {
             Cause cause = why.cause();
@@ -216,7 +236,7 @@ public sealed interface Event {
         }
     }
 
-    /** A host that failed gives values again. */
+    /** The probes of a failing host succeed again. */
     record HostIsBack(StoreKey store, InstanceKey host, String metric, Duration failedFor) implements OfHost {
         @Override
         public String text() {
@@ -225,7 +245,7 @@ public sealed interface Event {
         }
     }
 
-    /** The HTTP check of a host says whether it counts from now on. */
+    /** A host's HTTP health check has a new result, which includes the host in its store's metrics or excludes it. */
     record HostCheckChanged(StoreKey store, InstanceKey host, boolean counts, String detail) implements OfHost {
         @Override
         public String text() {
@@ -233,7 +253,7 @@ public sealed interface Event {
         }
     }
 
-    /** The HTTP check of a host fails, and so the host counts. */
+    /** A host's HTTP health check cannot be completed, so the host stays included in its store's metrics. */
     record HostCheckFails(StoreKey store, InstanceKey host, String detail) implements OfHost {
         @Override
         public String text() {
@@ -241,7 +261,10 @@ public sealed interface Event {
         }
     }
 
-    /** Something that follows a primary, such as a replication slot, no longer counts, so it holds up no writes. */
+    /**
+     * A consumer of a primary's changes, such as a replication slot, is treated as abandoned, and no longer blocks
+     * writes.
+     */
     record HostAbandoned(StoreKey store, InstanceKey host, String detail) implements OfHost {
         @Override
         public String text() {
@@ -249,15 +272,16 @@ public sealed interface Event {
         }
     }
 
-    /** Which hosts a store has. */
+    /** An event about the host discovery of a store. */
     sealed interface OfHostSource extends Event {}
 
     /**
-     * A store has other hosts than before.
+     * A store's list of hosts has changed.
      *
-     * @param hosts how many it has now
-     * @param joined those that are new; all of them where none were known
-     * @param kept hosts that count although the source does not name them, and why; empty if there are none
+     * @param hosts the new number of hosts
+     * @param joined the added hosts; all hosts at the first discovery
+     * @param kept names the hosts that stay although host discovery no longer lists them, and why; empty if there are
+     *     none
      */
     record HostsChanged(StoreKey store, int hosts, List<InstanceKey> joined, List<InstanceKey> left, String kept)
             implements OfHostSource {
@@ -269,9 +293,9 @@ public sealed interface Event {
     }
 
     /**
-     * Where the hosts of a store come from gives none.
+     * The host discovery of a store has failed.
      *
-     * @param kept how many hosts are known from before, and stay
+     * @param kept the number of previously discovered hosts, which stay in use
      */
     record HostSourceFails(StoreKey store, String source, String why, int kept) implements OfHostSource {
         @Override
@@ -281,7 +305,7 @@ public sealed interface Event {
         }
     }
 
-    /** It gives hosts again. */
+    /** The host discovery of a store works again after a failure. */
     record HostSourceIsBack(StoreKey store, String source) implements OfHostSource {
         @Override
         public String text() {
@@ -289,12 +313,12 @@ public sealed interface Event {
         }
     }
 
-    /** What operators have set. */
+    /** An event about a rule: a throttle, an exemption or a skipped host. */
     sealed interface OfRule extends Event {}
 
     /**
-     * Somebody has sent a command, and has got an answer. Told once in a group, by its leader; by the node that was
-     * asked where no leader has answered it.
+     * A client has sent a command to change a rule, and has received a response. The event is published once per group:
+     * by the leader, or by the node that received the command if no leader responded.
      */
     record RuleCommanded(RuleCommand command, Sender sender, Outcome outcome) implements OfRule {
         @Override
@@ -302,14 +326,14 @@ public sealed interface Event {
             return EventText.outcome(outcome) + EventText.of(command) + EventText.by(command.origin());
         }
 
-        /** Who gave the command, and why, stands beside it there. */
+        /** Omits the command's sender and reason, because an event entry has separate fields for them. */
         @Override
         public String textForOthers(String node) {
             return EventText.outcome(outcome) + EventText.of(command);
         }
     }
 
-    /** The time of a rule is over. Told by the node that leads. */
+    /** A rule has expired. Only the leader publishes this event. */
     record RuleExpired(Rule rule) implements OfRule {
         @Override
         public String text() {
@@ -317,10 +341,12 @@ public sealed interface Event {
         }
     }
 
-    /** What the node goes by. */
+    /** An event about reloading the node's configuration. */
     sealed interface OfConfiguration extends Event {}
 
-    /** The configuration was read again and applied. So many stores stay as they are. */
+    /**
+     * The configuration was reloaded and applied. Lists the added, changed and removed stores, and counts the others.
+     */
     record ConfigurationReloaded(List<StoreKey> added, List<StoreKey> changed, List<StoreKey> removed, int unchanged)
             implements OfConfiguration {
         @Override
@@ -331,7 +357,7 @@ public sealed interface Event {
         }
     }
 
-    /** The configuration was read again and not applied: the old one stays in force. The log has each of the errors. */
+    /** A reloaded configuration was rejected, and the old one stays in force. The log lists the errors. */
     record ConfigurationRefused(int errors) implements OfConfiguration {
         @Override
         public String text() {
@@ -339,13 +365,13 @@ public sealed interface Event {
         }
     }
 
-    /** Who is let in. */
+    /** An event about logins and permissions. */
     sealed interface OfAccess extends Event {}
 
     /**
-     * Somebody logs in with a name, password, token or certificate that does not hold.
+     * A login has failed because of an invalid user name, password, token or certificate.
      *
-     * @param why never shows what they gave besides the name
+     * @param why the reason, which never shows any credential except the name
      */
     record LoginRefused(Sender sender, String why) implements OfAccess {
         @Override
@@ -355,10 +381,10 @@ public sealed interface Event {
     }
 
     /**
-     * A command was refused before anything was made of it: its sender may not give it, or it makes no sense.
+     * A command was rejected before execution, because it is invalid or its sender lacks the permission.
      *
-     * @param request method and target, as sent
-     * @param why as the sender was told
+     * @param request the HTTP method and target, as sent
+     * @param why the reason that the sender received
      */
     record RequestRefused(Sender sender, String request, String why) implements OfAccess {
         @Override
@@ -368,8 +394,8 @@ public sealed interface Event {
     }
 
     /**
-     * Other people and programs can log in than before, or may do something else. Everybody, who needs no login, is
-     * named {@code everybody}.
+     * Logins were added or removed, or their credentials or permissions have changed. Anonymous access is listed under
+     * the name {@code everybody}.
      */
     record AccessChanged(List<String> added, List<String> changed, List<String> removed) implements OfAccess {
         @Override
@@ -379,10 +405,10 @@ public sealed interface Event {
         }
     }
 
-    /** The group itself. */
+    /** An event about the group of freno nodes: its leadership or its members. */
     sealed interface OfGroup extends Event {}
 
-    /** This node begins or ceases to lead its group. */
+    /** This node has become the leader of its group, or has lost the leadership. */
     record LeadershipChanged(boolean leads) implements OfGroup {
         @Override
         public String text() {
@@ -395,7 +421,7 @@ public sealed interface Event {
         }
     }
 
-    /** A member of the group, named by its address, answers no more, or does again. Told by the node that leads. */
+    /** A group member has stopped responding to the leader, or responds again. Only the leader publishes this event. */
     record MemberAnswers(String member, boolean answers) implements OfGroup {
         @Override
         public String text() {
@@ -406,7 +432,9 @@ public sealed interface Event {
         }
     }
 
-    /** The group has other members than before, named by their addresses. Told by the node that leads. */
+    /**
+     * Members, identified by address, were added to the group or removed from it. Only the leader publishes this event.
+     */
     record MembersChanged(List<String> added, List<String> removed, List<String> members) implements OfGroup {
         @Override
         public String text() {

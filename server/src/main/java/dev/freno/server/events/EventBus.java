@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes each event to the log and to a listener, and keeps the newest. Thread-safe. */
+/** Writes each event to the log, passes it to a listener, and keeps the latest events in memory. Thread-safe. */
 public final class EventBus implements Events {
-    /** How many are kept. */
+    /** The number of latest events that are kept in memory. */
     public static final int MAX_KEPT = 50;
 
     private static final Logger LOG = LoggerFactory.getLogger(EventBus.class);
@@ -28,35 +28,35 @@ public final class EventBus implements Events {
     private final String idPrefix;
     private final AtomicLong ids = new AtomicLong();
     private final NavigableSet<Entry> newest = new TreeSet<>(Entry.NEWEST_FIRST.thenComparing(Entry::id));
-    /** What happened before there was a listener. */
+    /** The events that were published before the listener was set. */
     private final List<EarlyEvent> early = new ArrayList<>();
 
     private volatile @Nullable Listener listener;
 
-    /** Who wants to know of each event, and of each command before it is carried out. */
+    /** Receives each event, and each command before the command is carried out. */
     public interface Listener {
         void onEvent(Event event, Entry entry);
 
-        /** As {@link Events#announce}. */
+        /** Receives a command before it is carried out, and can veto it by throwing. See {@link Events#announce}. */
         void onCommand(RuleCommand command, Sender sender) throws IOException;
 
-        /** As {@link Events#wantsAllCommands}. */
+        /** Returns true if the listener also needs events for commands that change nothing. */
         boolean wantsAllCommands();
     }
 
     private record EarlyEvent(Event event, Entry entry) {}
 
-    /** @param node how the group names this node */
+    /** @param node this node's name in its group */
     public EventBus(String node, Moments moments) {
         this.node = node;
         this.moments = moments;
         this.idPrefix = Long.toString(moments.now().epochMillis(), Character.MAX_RADIX) + "-";
     }
 
-    /** Sets the listener, and passes it all events so far and from now on; to be called once. */
+    /** Sets the listener, which receives all earlier events and then each new event. Call this method once. */
     public void listen(Listener first) {
         synchronized (early) {
-            early.forEach(told -> first.onEvent(told.event, told.entry));
+            early.forEach(earlyEvent -> first.onEvent(earlyEvent.event, earlyEvent.entry));
             early.clear();
             listener = first;
         }
@@ -72,34 +72,34 @@ public final class EventBus implements Events {
         } catch (RuntimeException e) {
             LOG.error("an event could not be logged", e);
         }
-        Listener known = listener;
-        if (known == null) {
+        Listener current = listener;
+        if (current == null) {
             synchronized (early) {
-                known = listener;
-                if (known == null) {
+                current = listener;
+                if (current == null) {
                     early.add(new EarlyEvent(event, entry));
                     return;
                 }
             }
         }
-        known.onEvent(event, entry);
+        current.onEvent(event, entry);
     }
 
     @Override
     public void announce(RuleCommand command, Sender sender) throws IOException {
-        Listener known = listener;
-        if (known != null) {
-            known.onCommand(command, sender);
+        Listener current = listener;
+        if (current != null) {
+            current.onCommand(command, sender);
         }
     }
 
     @Override
     public boolean wantsAllCommands() {
-        Listener known = listener;
-        return known != null && known.wantsAllCommands();
+        Listener current = listener;
+        return current != null && current.wantsAllCommands();
     }
 
-    /** Adds what is known of earlier times, and keeps the newest of all. */
+    /** Adds entries, for example from before a restart, to the events in memory, and keeps only the latest. */
     public void remember(Collection<Entry> entries) {
         synchronized (newest) {
             newest.addAll(entries);
@@ -109,14 +109,14 @@ public final class EventBus implements Events {
         }
     }
 
-    /** The newest first. */
+    /** Returns the latest events that are kept in memory, the newest first. */
     public List<Entry> newest() {
         synchronized (newest) {
             return List.copyOf(newest);
         }
     }
 
-    /** Logs how much was left out, once there is room again; to be called every few seconds. */
+    /** Logs how many events the log's rate limit has suppressed. Call this method every few seconds. */
     public void tick() {
         log.tick(moments.now());
     }

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes events to the log: at most {@link #MAX_LINES} of a topic in {@link #WINDOW}, because a network that breaks takes
- * hundreds of hosts and stores down at once. The rest is counted. Thread-safe.
+ * Writes events to the log, limited to {@link #MAX_LINES} per topic in each {@link #WINDOW}, because a network outage
+ * fails hundreds of hosts and stores at once. Further events are only counted. Thread-safe.
  */
 public final class EventLog {
     static final Duration WINDOW = Duration.ofSeconds(10);
@@ -30,7 +30,7 @@ public final class EventLog {
         }
     }
 
-    /** Tells how many events were not written, once their window is over. */
+    /** Logs the number of suppressed events for each topic whose rate-limit window has ended. */
     public void tick(Moment now) {
         budgets.forEach((topic, budget) -> {
             int more = budget.tick(now.nanos());

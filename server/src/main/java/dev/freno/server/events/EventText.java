@@ -21,129 +21,130 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What sentences on stores, hosts and rules are made of. Pure. */
+/** Builds the phrases that describe stores, hosts and rules in events and in responses to commands. Stateless. */
 public final class EventText {
     private static final int MAX_NAMED = 3;
     private static final String TIME_IS_OVER = ": its time has ended";
 
     private EventText() {}
 
-    /** That the time of a rule is over. */
+    /** Describes a rule that has expired. */
     static String over(Rule ended) {
         return switch (ended) {
             case Throttle rule
             when rule.alert() != null ->
-                notHeld(rule.app(), rule.store()) + ": its alert was not repeated"
+                describeEndedAlertThrottle(rule.app(), rule.store()) + ": its alert was not repeated"
                         + (rule.origin().reason() == null
                                 ? ""
                                 : " (" + rule.origin().reason() + ")");
-            case Throttle rule -> noLonger("throttled", rule.app(), rule.store()) + TIME_IS_OVER;
-            case Exemption rule -> noLonger("exempt", rule.app(), rule.store()) + TIME_IS_OVER;
-            case SkippedHost rule -> noLonger("skipped", rule.host(), null) + TIME_IS_OVER;
+            case Throttle rule -> describeEndedRule("throttled", rule.app(), rule.store()) + TIME_IS_OVER;
+            case Exemption rule -> describeEndedRule("exempt", rule.app(), rule.store()) + TIME_IS_OVER;
+            case SkippedHost rule -> describeEndedRule("skipped", rule.host(), null) + TIME_IS_OVER;
         };
     }
 
-    /** Who writes to a store and does not ask about it: as exactly as freno knows it. */
+    /** Describes a database account that writes to a store while its apps send no checks. */
     public static String silentWriter(String account, List<String> apps, double share, Duration silentFor) {
         return Math.round(share * 100) + " % of what is written comes from the account " + account + ", and no app "
                 + String.join(" or ", apps.stream().limit(MAX_NAMED).toList()) + " has asked freno for "
                 + (silentFor.toMinutes() < 2 ? silentFor.toSeconds() + " s" : time(silentFor));
     }
 
-    /** What a command does, without who gave it and why: for where these stand beside it. */
+    /** Describes the effect of a command, without its sender and reason, which the caller shows separately. */
     public static String of(RuleCommand command) {
         return switch (command) {
-            case RuleCommand.ThrottleApp it when it.alert() != null -> held(it.app(), it.store());
-            case RuleCommand.ThrottleApp it -> throttled(it.app(), it.store(), it.ratio(), it.expiry());
-            case RuleCommand.UnthrottleApp it when it.alert() != null -> notHeld(it.app(), it.store());
-            case RuleCommand.UnthrottleApp it -> noLonger("throttled", it.app(), it.store());
-            case RuleCommand.ExemptApp it -> exempt(it.app(), it.store(), it.expiry());
-            case RuleCommand.UnexemptApp it -> noLonger("exempt", it.app(), it.store());
-            case RuleCommand.SkipHost it -> it.host() + " is skipped" + until(it.expiry());
-            case RuleCommand.RecoverHost it -> noLonger("skipped", it.host(), null);
+            case RuleCommand.ThrottleApp it when it.alert() != null -> describeAlertThrottle(it.app(), it.store());
+            case RuleCommand.ThrottleApp it -> describeThrottle(it.app(), it.store(), it.ratio(), it.expiry());
+            case RuleCommand.UnthrottleApp it
+            when it.alert() != null -> describeEndedAlertThrottle(it.app(), it.store());
+            case RuleCommand.UnthrottleApp it -> describeEndedRule("throttled", it.app(), it.store());
+            case RuleCommand.ExemptApp it -> describeExemption(it.app(), it.store(), it.expiry());
+            case RuleCommand.UnexemptApp it -> describeEndedRule("exempt", it.app(), it.store());
+            case RuleCommand.SkipHost it -> it.host() + " is skipped" + expirySuffix(it.expiry());
+            case RuleCommand.RecoverHost it -> describeEndedRule("skipped", it.host(), null);
             case RuleCommand.DropExpired _ -> "ended rules are deleted";
         };
     }
 
-    /** What else holds an app that somebody has freed; empty for nothing. */
+    /** Lists the stores on which an app is still throttled or exempt after a rule was removed; "" if there are none. */
     public static String still(String app, String what, List<String> stores) {
         String on = named(" on ", stores);
         return on.isEmpty() ? "" : " " + app + " is still " + what + on + ".";
     }
 
-    /** Which rules refuse the checks of an app whatever somebody has just said of it; empty for none. */
+    /** Lists the other rules that still refuse an app's checks after a command; "" if there are none. */
     public static String stillRefused(List<String> rules) {
         String by = named(" The rule for ", rules);
         return by.isEmpty() ? "" : by + " still refuses its checks.";
     }
 
-    /** That a throttle refuses more than the one that somebody has just set. */
+    /** States that an existing throttle refuses a larger share of checks than the throttle that was just set. */
     public static String stricter(Throttle inForce) {
         return (inForce.alert() != null ? " An alert still refuses " : " Another rule for it still refuses ")
                 + Math.round(inForce.ratio() * 100) + " %.";
     }
 
-    /** Which apps a throttle does not stop, because they have milder ones of their own; empty for none. */
+    /** Lists the apps that escape a new throttle because they have milder rules of their own; "" if there are none. */
     public static String milder(List<String> rules) {
         String by = named(" These have rules of their own, which refuse less: ", rules);
         return by.isEmpty() ? "" : by + ".";
     }
 
-    /** Which rules still leave a host out; empty for none. */
+    /** Lists the other rules that still skip a host; "" if there are none. */
     public static String stillSkipped(List<String> rules) {
         String by = named(" The rule for ", rules);
         return by.isEmpty() ? "" : by + " still leaves it out.";
     }
 
-    /** Of which stores a skipped host is left out; empty for none. */
+    /** Lists the stores from which a skipped host is excluded; "" if there are none. */
     public static String whereSkipped(List<String> stores) {
         return stores.isEmpty() ? "" : named(" It is left out of ", stores) + ".";
     }
 
-    /** A throttle as it is. */
+    /** Describes a throttle that is in force, including who set it. */
     public static String of(Throttle rule) {
         return (rule.alert() != null
-                        ? held(rule.app(), rule.store())
-                        : throttled(rule.app(), rule.store(), rule.ratio(), rule.expiry()))
+                        ? describeAlertThrottle(rule.app(), rule.store())
+                        : describeThrottle(rule.app(), rule.store(), rule.ratio(), rule.expiry()))
                 + by(rule.origin());
     }
 
-    /** An exemption as it is. */
+    /** Describes an exemption that is in force, including who set it. */
     public static String of(Exemption rule) {
-        return exempt(rule.app(), rule.store(), rule.expiry()) + by(rule.origin());
+        return describeExemption(rule.app(), rule.store(), rule.expiry()) + by(rule.origin());
     }
 
-    private static String throttled(
+    private static String describeThrottle(
             String app, @Nullable String store, @Nullable Double ratio, @Nullable Expiry expiry) {
         String share =
                 ratio == null || ratio == 1 ? "" : ", " + Math.round(ratio * 100) + " % of its checks are refused";
-        return app + " is throttled" + on(store) + share + until(expiry);
+        return app + " is throttled" + storeSuffix(store) + share + expirySuffix(expiry);
     }
 
-    /** Each word of the alert puts the end off, so no instant is told. */
-    private static String held(String app, @Nullable String store) {
-        return app + " is throttled" + on(store) + " while an alert fires";
+    /** Describes a throttle set by an alert. No end time is shown, because each repetition of the alert extends it. */
+    private static String describeAlertThrottle(String app, @Nullable String store) {
+        return app + " is throttled" + storeSuffix(store) + " while an alert fires";
     }
 
-    /** Somebody else may hold it still. */
-    private static String notHeld(String app, @Nullable String store) {
-        return "the alert no longer holds " + app + on(store);
+    /** States that an alert's throttle has ended. The wording allows for another rule still throttling the app. */
+    private static String describeEndedAlertThrottle(String app, @Nullable String store) {
+        return "the alert no longer holds " + app + storeSuffix(store);
     }
 
-    private static String exempt(String app, @Nullable String store, Expiry expiry) {
-        return app + " is exempt" + on(store) + ": it may write although " + (store == null ? "a store" : "the store")
-                + " is behind" + until(expiry);
+    private static String describeExemption(String app, @Nullable String store, Expiry expiry) {
+        return app + " is exempt" + storeSuffix(store) + ": it may write although "
+                + (store == null ? "a store" : "the store") + " is behind" + expirySuffix(expiry);
     }
 
-    private static String noLonger(String what, String appOrHost, @Nullable String store) {
-        return appOrHost + " is no longer " + what + on(store);
+    private static String describeEndedRule(String what, String appOrHost, @Nullable String store) {
+        return appOrHost + " is no longer " + what + storeSuffix(store);
     }
 
-    private static String on(@Nullable String store) {
+    private static String storeSuffix(@Nullable String store) {
         return store == null ? "" : " on " + store;
     }
 
-    private static String until(@Nullable Expiry expiry) {
+    private static String expirySuffix(@Nullable Expiry expiry) {
         if (expiry == null) {
             return "";
         }
@@ -176,29 +177,30 @@ public final class EventText {
         String where = host == null ? "" : host + " ";
         FailureKind failure = cause.failure();
         if (cause.reason().hasValue()) {
-            String of = isUsual(cause.metric()) ? "" : " of " + cause.metric();
+            String of = isDefaultMetric(cause.metric()) ? "" : " of " + cause.metric();
             String growing = cause.reason() == Reason.THRESHOLD_AHEAD ? " and growing" : "";
             String threshold = amount(cause.threshold(), unit);
-            // Rounded, both would be the same number.
+            // Within 1 % of the threshold, the rounded value could look equal to the threshold.
             boolean isJustAbove = cause.value() > cause.threshold() && cause.value() < 1.01 * cause.threshold();
             return isJustAbove
                     ? where + "is just above " + threshold + ", the threshold" + of
                     : where + "is at " + amount(cause.value(), unit) + growing + ", the threshold" + of + " is "
                             + threshold;
         }
-        String what =
-                cause.reason() == Reason.NOT_COLLECTED_YET && !isUsual(cause.metric()) ? cause.metric() + ": " : "";
+        String what = cause.reason() == Reason.NOT_COLLECTED_YET && !isDefaultMetric(cause.metric())
+                ? cause.metric() + ": "
+                : "";
         return failure == null
                 ? what + cause.reason().name().toLowerCase(Locale.ROOT).replace('_', ' ')
                 : where + "has no" + value(cause.metric()) + ": " + failure.text();
     }
 
     static String value(String metric) {
-        return isUsual(metric) ? " value" : " value of " + metric;
+        return isDefaultMetric(metric) ? " value" : " value of " + metric;
     }
 
-    /** Stores that have one metric need not name it. */
-    private static boolean isUsual(String metric) {
+    /** Returns true for the default metric's name, which event texts omit. */
+    private static boolean isDefaultMetric(String metric) {
         return metric.equals(MetricSpec.DEFAULT_NAME);
     }
 
@@ -215,14 +217,17 @@ public final class EventText {
         return what + first + (things.size() > MAX_NAMED ? " and " + (things.size() - MAX_NAMED) + " more" : "");
     }
 
-    /** Three digits say enough, and the shortest form of a whole number. */
+    /**
+     * Formats a number for people: a whole number without decimals, others with two decimals below 10, and else with
+     * one.
+     */
     public static String number(double value) {
         return value == Math.rint(value) && value < 1e15
                 ? Long.toString((long) value)
                 : String.format(Locale.ROOT, value < 10 ? "%.2f" : "%.1f", value);
     }
 
-    /** The same of a metric's value, with its unit if it has one. */
+    /** Formats a metric's value for people, with its unit if the metric has one. */
     public static String amount(double value, @Nullable String unit) {
         return switch (unit) {
             case null -> number(value);
@@ -232,7 +237,7 @@ public final class EventText {
         };
     }
 
-    /** A length of time, as exactly as people want it. */
+    /** Formats a duration for people, in milliseconds, seconds, minutes or hours, depending on its length. */
     public static String time(Duration time) {
         long millis = time.toMillis();
         if (millis < 1_000) {

@@ -4,19 +4,19 @@ import dev.freno.core.rules.RuleCommand;
 import dev.freno.server.events.Event.Sender;
 import java.io.IOException;
 
-/** Takes events, on any thread and at any time. Quick; never throws. */
+/** Accepts events from any thread at any time. Publishing an event is quick, and never throws. */
 @FunctionalInterface
 public interface Events {
     void publish(Event event);
 
     /**
-     * Somebody asks for a command. It may be carried out when this returns. May block.
+     * Records a command before it is carried out, which may happen once this method returns. May block.
      *
-     * @throws IOException if it must not be carried out, since it cannot be written down
+     * @throws IOException if the command cannot be recorded, and therefore must not be carried out
      */
     default void announce(RuleCommand command, Sender sender) throws IOException {}
 
-    /** Whether the outcome of each command is to be published, also of those that change nothing. */
+    /** Returns true if every command's outcome must be published, even if the command changes nothing. */
     default boolean wantsAllCommands() {
         return false;
     }

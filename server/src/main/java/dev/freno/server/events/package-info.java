@@ -1,5 +1,11 @@
 /**
- * What happens to a node and its stores, told to people by the log and by the features. Nothing is ever decided by an event.
+ * Events that inform operators about a node and its stores, through the log and the features. No decision about a check
+ * depends on an event.
+ *
+ * <p>For example, when the probes of a replica begin to fail, its store publishes
+ * {@link dev.freno.server.events.Event.HostFails}. The {@link dev.freno.server.events.EventBus} logs a warning,
+ * converts the event into an {@link dev.freno.server.events.Entry}, and passes both to features such as the journal and
+ * webhooks.
  */
 @NullMarked
 package dev.freno.server.events;

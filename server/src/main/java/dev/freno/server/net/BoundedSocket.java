@@ -39,7 +39,7 @@ public class BoundedSocket extends DatabaseSocket {
     private long endNanos;
     private long answerBytes;
     private boolean isLoggedIn;
-    /** The queue in which this socket holds a place during its login; null otherwise. */
+    /** The login queue in which this socket holds a slot while it logs in; null at other times. */
     private final AtomicReference<@Nullable LoginQueue> queue = new AtomicReference<>();
 
     /**
@@ -56,8 +56,8 @@ public class BoundedSocket extends DatabaseSocket {
     }
 
     /**
-     * The server-side statement timeout for this time limit. It is a little shorter, so the server cancels a slow
-     * statement before the socket times out, and the connection survives.
+     * Returns the server-side statement timeout for a socket time limit. The timeout is 10 % shorter, so the server
+     * cancels a slow statement before the socket times out, and the connection survives.
      */
     public static long statementMillis(Duration limit) {
         return Math.max(1, limit.toMillis() * 9 / 10);
@@ -73,7 +73,7 @@ public class BoundedSocket extends DatabaseSocket {
         answerBytes = 0;
     }
 
-    /** Connects, and then waits for a place in the current {@link LoginQueue}, if one is bound. */
+    /** Connects, and then waits for a slot in the current {@link LoginQueue}, if one is bound. */
     @Override
     public void connect(SocketAddress server, int millis) throws IOException {
         super.connect(server, millis);

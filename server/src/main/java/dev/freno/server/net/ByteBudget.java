@@ -2,7 +2,7 @@ package dev.freno.server.net;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How many bytes may be held at the same time by all that share it. Thread-safe. */
+/** A shared limit on the total number of bytes that concurrent HTTP responses may hold in memory. Thread-safe. */
 public final class ByteBudget {
     private final long max;
     private final AtomicLong taken = new AtomicLong();
@@ -11,7 +11,9 @@ public final class ByteBudget {
         this.max = max;
     }
 
-    /** Takes so many if they are there, else none; whether it did. */
+    /**
+     * Reserves this many bytes and returns true, or reserves nothing and returns false if the limit would be exceeded.
+     */
     public boolean tryTake(int bytes) {
         if (taken.addAndGet(bytes) <= max) {
             return true;

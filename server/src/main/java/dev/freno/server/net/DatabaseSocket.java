@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * JDK offers Unix sockets only as channels. Of the socket options, only the read timeout applies to a Unix socket.
  */
 public class DatabaseSocket extends Socket {
-    /** Null for TCP, and until the socket is connected. */
+    /** The Unix socket connection; null for TCP, and until the socket is connected. */
     private volatile @Nullable UnixConnection unix;
 
     @Override

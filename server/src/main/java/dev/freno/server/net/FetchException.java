@@ -3,11 +3,11 @@ package dev.freno.server.net;
 import dev.freno.server.config.PlainText;
 
 /**
- * Something could not be fetched from the network, or was not what it should be. The message says why, in words for the
- * operator, without secrets; whatever of the answer it quotes, it is one line of at most {@link #MAX_LENGTH} characters.
+ * Thrown if a network request fails or its response is unusable. The message is for the operator, contains no secrets,
+ * and is one line of at most {@link #MAX_LENGTH} characters, even if it quotes the response.
  */
 public final class FetchException extends Exception {
-    /** The longest message; what is longer is cut. */
+    /** The maximum length of the exception's message. Longer messages are truncated. */
     public static final int MAX_LENGTH = 400;
 
     private static final long serialVersionUID = 1;

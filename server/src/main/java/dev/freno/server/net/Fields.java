@@ -13,16 +13,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON object that another program has made, in its order: of texts, numbers, truth values, null, lists and such objects. What it lacks, or
- * has in another form, is empty: a node may be older or newer than who reads it. For one thread.
+ * An untyped JSON object received from another program, with its keys in their original order. The getters treat a
+ * missing or wrongly typed field as empty, because the sender may be an older or newer version. Not thread-safe.
  */
 public final class Fields extends LinkedHashMap<String, @Nullable Object> {
     private static final long serialVersionUID = 1;
 
     /**
-     * Reads a document. It can take some twenty times as much memory.
+     * Parses a JSON object. The result can take about twenty times as much memory as the input.
      *
-     * @throws IOException if it is anything but one object
+     * @throws IOException if the input is not exactly one JSON object
      */
     public static Fields parse(byte[] json) throws IOException {
         if (value(json) instanceof Fields object) {
@@ -31,7 +31,7 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
         throw new IOException("not a JSON object");
     }
 
-    /** The same of a text; null if it is no JSON object. */
+    /** Parses a JSON object from a string. Returns null if the string is not a JSON object. */
     public static @Nullable Fields of(String json) {
         try {
             return parse(json.getBytes(StandardCharsets.UTF_8));
@@ -40,7 +40,7 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
         }
     }
 
-    /** The one value of a document, which need not be an object; null also if there is none. */
+    /** Parses a JSON document of any type, not only an object. Returns null for an empty document. */
     public static @Nullable Object value(byte[] json) throws IOException {
         try (JsonParser parser = ForeignJson.parser(json)) {
             parser.nextToken();
@@ -52,7 +52,7 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
         }
     }
 
-    /** The value that begins with the current token. Nothing is kept of members that are not wanted. */
+    /** Parses the JSON value at the parser's current token, skipping object members whose names are not wanted. */
     public static @Nullable Object value(JsonParser json, Predicate<String> wanted) throws IOException {
         return switch (json.currentToken()) {
             case START_OBJECT -> {
@@ -81,7 +81,7 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
         };
     }
 
-    /** These, and where both have one, that of the other. */
+    /** Merges two JSON objects into a new one. If both have a field, the value from {@code newer} wins. */
     public Fields with(Fields newer) {
         Fields all = new Fields();
         all.putAll(this);
@@ -89,7 +89,9 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
         return all;
     }
 
-    /** The same for people to read: each text as {@link PlainText}. Names of members stay as they are. */
+    /**
+     * Returns a copy that is safe to display: each string value is sanitized by {@link PlainText}. Keys are unchanged.
+     */
     public Fields plain() {
         Fields plain = new Fields();
         forEach((name, value) -> plain.put(name, plain(value)));
@@ -109,22 +111,22 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
         };
     }
 
-    /** Whether there is something, and not null. */
+    /** Returns true if the field is present and not null. */
     public boolean has(String name) {
         return get(name) != null;
     }
 
-    /** Whether it is there and true. */
+    /** Returns true if the field is present and has the JSON value {@code true}. */
     public boolean flag(String name) {
         return Boolean.TRUE.equals(get(name));
     }
 
-    /** A text; null if there is none. */
+    /** Returns a string field, or null if the field is missing or not a string. */
     public @Nullable String known(String name) {
         return get(name) instanceof String text ? text : null;
     }
 
-    /** A text; empty if there is none. */
+    /** Returns a string field, or "" if the field is missing or not a string. */
     public String text(String name) {
         return get(name) instanceof String text ? text : "";
     }
@@ -133,17 +135,17 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
         return get(name) instanceof Number number ? Double.valueOf(number.doubleValue()) : null;
     }
 
-    /** A number; the other one if there is none. */
+    /** Returns a numeric field, or {@code otherwise} if the field is missing or not a number. */
     public double number(String name, double otherwise) {
         return get(name) instanceof Number number ? number.doubleValue() : otherwise;
     }
 
-    /** An object; an empty one if there is none. */
+    /** Returns a nested object, or an empty object if the field is missing or not an object. */
     public Fields fields(String name) {
         return get(name) instanceof Fields fields ? fields : new Fields();
     }
 
-    /** The objects of a list. */
+    /** Returns the objects in an array field, skipping items of other types. */
     public List<Fields> all(String name) {
         return list(name).stream()
                 .filter(Fields.class::isInstance)
@@ -151,7 +153,7 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
                 .toList();
     }
 
-    /** The texts of a list. */
+    /** Returns the strings in an array field, skipping items of other types. */
     public List<String> texts(String name) {
         return list(name).stream()
                 .filter(String.class::isInstance)
@@ -159,24 +161,24 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
                 .toList();
     }
 
-    /** The numbers of a list; null where it has something else. */
+    /** Returns the numbers in an array field, with null for each item that is not a number. */
     public List<@Nullable Double> numbers(String name) {
         List<@Nullable Double> numbers = new ArrayList<>();
         list(name).forEach(value -> numbers.add(value instanceof Number number ? number.doubleValue() : null));
         return numbers;
     }
 
-    /** All that a list has; nothing if there is none. */
+    /** Returns the items of an array field, or an empty list if the field is missing or not an array. */
     public List<?> list(String name) {
         return get(name) instanceof List<?> list ? list : List.of();
     }
 
     /**
-     * What is of the same type as the other one, which stands for nothing or null.
+     * Returns a field that must have the same class as {@code otherwise}, the default for a missing or null field.
      *
-     * @throws FetchException if it is of any other type
+     * @throws FetchException if the field has another type
      */
-    @SuppressWarnings("unchecked") // the class is the same
+    @SuppressWarnings("unchecked") // the class is compared before the cast
     public <T> T strictly(String name, T otherwise) throws FetchException {
         Object value = get(name);
         if (value != null && value.getClass() != otherwise.getClass()) {

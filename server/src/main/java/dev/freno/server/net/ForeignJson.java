@@ -8,9 +8,8 @@ import dev.freno.server.config.JsonFile;
 import java.io.IOException;
 
 /**
- * Reads JSON that another program sent, token by token: nothing is kept but what the reader takes, however the document
- * is made. Depth, and the length of each name, text and number, are bounded; what is beyond is a
- * {@link JacksonException}.
+ * Creates streaming parsers for untrusted JSON, so that memory holds only the values that the caller keeps. The nesting
+ * depth and the lengths of keys, strings and numbers are limited; exceeding a limit throws a {@link JacksonException}.
  */
 public final class ForeignJson {
     private static final JsonFactory FACTORY =
@@ -18,12 +17,12 @@ public final class ForeignJson {
 
     private ForeignJson() {}
 
-    /** A parser before its first token; whoever asks for it closes it. */
+    /** Returns a JSON parser positioned before the first token. The caller must close the parser. */
     public static JsonParser parser(byte[] body) throws IOException {
         return FACTORY.createParser(body);
     }
 
-    /** Says where a body is broken, without quoting it. */
+    /** Returns an exception with the line and column of a JSON syntax error, without quoting the response body. */
     public static FetchException refused(IOException broken) {
         JsonLocation where = broken instanceof JacksonException read ? read.getLocation() : null;
         String place = where == null ? "" : " at line " + where.getLineNr() + ", column " + where.getColumnNr();

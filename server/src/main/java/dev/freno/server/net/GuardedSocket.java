@@ -26,7 +26,7 @@ final class GuardedSocket extends BoundedSocket {
     private static final String IN_CLEAR = "mysql_clear_password";
 
     private final int maxBytes;
-    private final boolean mayTellPassword;
+    private final boolean allowsClearPassword;
     private final StringBuilder greeting = new StringBuilder();
     private boolean isEncrypted;
     private @Nullable MySqlGreeting greetingForDriver;
@@ -36,14 +36,14 @@ final class GuardedSocket extends BoundedSocket {
     private boolean isGreeted;
 
     /**
-     * @param isEncrypted whether TLS begins after the greeting
-     * @param mayTellPassword whether the server may ask for the password in clear
+     * @param isEncrypted whether TLS begins after the server's greeting
+     * @param allowsClearPassword whether the server may request the password in clear text
      */
-    GuardedSocket(Moments moments, Duration limit, int maxBytes, boolean isEncrypted, boolean mayTellPassword) {
+    GuardedSocket(Moments moments, Duration limit, int maxBytes, boolean isEncrypted, boolean allowsClearPassword) {
         super(moments, limit, maxBytes);
         this.maxBytes = maxBytes;
         this.isEncrypted = isEncrypted;
-        this.mayTellPassword = mayTellPassword;
+        this.allowsClearPassword = allowsClearPassword;
     }
 
     /** Reads the greeting ahead of the driver, and returns whether the server offers TLS, which must then be used. */
@@ -84,19 +84,19 @@ final class GuardedSocket extends BoundedSocket {
         } else {
             packetBytes--;
             if (!isGreeted) {
-                greet(next);
+                inspectGreetingByte(next);
             }
         }
         return packetBytes > maxBytes;
     }
 
-    private void greet(byte next) throws IOException {
+    private void inspectGreetingByte(byte next) throws IOException {
         greeting.append((char) (next & 0xff));
         isGreeted = packetBytes == 0;
         if (greeting.charAt(0) != PROTOCOL && greeting.charAt(0) != ERROR) {
             throw new ConnectException(NO_SERVER);
         }
-        if (isGreeted && !mayTellPassword && greeting.indexOf(IN_CLEAR) >= 0) {
+        if (isGreeted && !allowsClearPassword && greeting.indexOf(IN_CLEAR) >= 0) {
             throw new ProtocolException("the server asks for the password in clear (" + IN_CLEAR
                     + "), which it gets only with TLS of the mode verify-full");
         }

@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
-/** How the node finds addresses: by Vert.x's own resolver, which blocks no thread and reads the hosts file too. */
+/** Resolves host names without blocking event loops or the carriers of virtual threads. */
 public final class HostNames {
     private static final int CACHE_SECONDS = 2;
     private static final int FAILURE_CACHE_SECONDS = 1;
@@ -18,17 +18,17 @@ public final class HostNames {
     private HostNames() {}
 
     /**
-     * What a name stands for, as the system finds it. The system blocks, and of virtual threads it would block as many as the machine has
-     * cores, and with them all others.
+     * Resolves a host name with the system resolver. A virtual thread delegates the look-up to a platform thread,
+     * because a blocked look-up pins its carrier, and a few slow look-ups would stall all virtual threads.
      */
     public static InetAddress find(String name) throws UnknownHostException {
         if (!Thread.currentThread().isVirtual()) {
             return InetAddress.getByName(name);
         }
-        FutureTask<InetAddress> asked = new FutureTask<>(() -> InetAddress.getByName(name));
-        Thread.ofPlatform().daemon().name("freno-name " + name).start(asked);
+        FutureTask<InetAddress> lookup = new FutureTask<>(() -> InetAddress.getByName(name));
+        Thread.ofPlatform().daemon().name("freno-name " + name).start(lookup);
         try {
-            return asked.get();
+            return lookup.get();
         } catch (InterruptedException over) {
             Thread.currentThread().interrupt();
             throw new UnknownHostException(name + ": interrupted");
@@ -41,11 +41,11 @@ public final class HostNames {
     }
 
     /**
-     * The options for the node's Vert.x. An address that has moved is found within two seconds, because each new
-     * connection asks for it again; many hosts of one name, or of names that do not exist, cost one question a second.
+     * Returns the options for Vert.x's DNS resolver. A changed address is picked up within two seconds. Caching limits
+     * the DNS queries for one name, even an unknown one, to at most one a second.
      *
-     * @param hostsFile what the JVM's own resolver was told to read, so that both find the same addresses; null for the
-     *     system's
+     * @param hostsFile the hosts file that the JVM's resolver reads, so that both resolvers agree; null for the
+     *     system's file
      */
     public static AddressResolverOptions resolverOptions(@Nullable Path hostsFile) {
         AddressResolverOptions options = new AddressResolverOptions()

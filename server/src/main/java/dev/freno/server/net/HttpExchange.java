@@ -10,13 +10,13 @@ import io.vertx.core.http.RequestOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request over HTTP and its answer, until the first of these: the whole answer is there, it is too large, something failed, or
- * it is cancelled. Whatever comes after that is dropped, and the connection with it. Nothing is sent twice.
+ * One HTTP request and its response. The exchange ends when the response is complete or too large, on a failure, or
+ * when it is cancelled. Later data is dropped together with the connection. The request is never retried.
  *
  * <p>Thread-safe.
  */
 public final class HttpExchange {
-    /** In place of a bound: the exchange ends with the head of the answer, and there is no body. */
+    /** A value for {@code maxBytes} that ends the exchange after the response headers, without reading the body. */
     static final int STATUS_ONLY = -1;
 
     private static final int MAX_CAUSES = 10;
@@ -28,30 +28,33 @@ public final class HttpExchange {
     private final Promise<HttpResponse> promise = Promise.promise();
     private final Buffer body = Buffer.buffer();
     private @Nullable HttpClientRequest request;
-    private boolean over;
+    private boolean isFinished;
 
     public record HttpResponse(HttpClientResponse head, Buffer body) {}
 
-    /** Hears on an event loop how far an exchange has come. */
+    /** Receives the progress of an HTTP exchange, on an event loop. */
     public interface Listener {
-        /** There is a connection: from now on the server may have got the request, unless this cancels it. */
+        /**
+         * Called once the connection is open. From then on the server may have received the request, unless this
+         * callback cancels the exchange.
+         */
         default void sent() {}
 
-        /** The server has said, by the status 103, that it will answer later. */
+        /** Called when the server has sent the status 103, to announce that its final response will follow. */
         default void promised() {}
     }
 
     /**
-     * Sends nothing yet.
+     * Creates an HTTP exchange, which sends nothing before {@link #start}.
      *
-     * @param maxBytes the largest body, or {@link #STATUS_ONLY}
-     * @param budget of all bodies that are held; see {@link #release}
+     * @param maxBytes the maximum size of the response body, or {@link #STATUS_ONLY}
+     * @param budget the shared memory limit for all response bodies; see {@link #release}
      */
     public HttpExchange(int maxBytes, ByteBudget budget, Listener listener) {
         this(null, maxBytes, budget, listener);
     }
 
-    /** The same with a body that is sent along, null for none. */
+    /** Creates an HTTP exchange with a request body, which may be null. */
     HttpExchange(@Nullable Buffer sentBody, int maxBytes, ByteBudget budget, Listener listener) {
         this.sentBody = sentBody;
         this.maxBytes = maxBytes;
@@ -59,52 +62,52 @@ public final class HttpExchange {
         this.listener = listener;
     }
 
-    /** Fails with a {@link FetchException} that says why there is no answer. */
+    /** Returns the future HTTP response, which fails with a {@link FetchException} if no complete response arrives. */
     public Future<HttpResponse> answer() {
         return promise.future();
     }
 
-    /** Sends the request; once. */
+    /** Sends the HTTP request. Call this method once. */
     public void start(HttpClient client, RequestOptions options) {
         try {
-            client.request(options).onComplete(this::connected, this::failed);
+            client.request(options).onComplete(this::onConnected, this::onFailure);
         } catch (IllegalStateException closed) {
-            failed(closed);
+            onFailure(closed);
         }
     }
 
-    private synchronized void connected(HttpClientRequest made) {
+    private synchronized void onConnected(HttpClientRequest made) {
         request = made;
-        // Also for a request that is reset at once: without a handler Vert.x would log that.
-        made.exceptionHandler(this::failed);
-        if (!over) {
+        // Set the handler even on a request that is reset at once, or Vert.x would log the reset.
+        made.exceptionHandler(this::onFailure);
+        if (!isFinished) {
             listener.sent();
         }
-        if (over) {
+        if (isFinished) {
             made.reset();
             return;
         }
         made.earlyHintsHandler(hints -> listener.promised());
-        made.response().onComplete(this::answered, this::failed);
-        (sentBody == null ? made.end() : made.end(sentBody)).onFailure(this::failed);
+        made.response().onComplete(this::onResponse, this::onFailure);
+        (sentBody == null ? made.end() : made.end(sentBody)).onFailure(this::onFailure);
     }
 
-    private synchronized void answered(HttpClientResponse response) {
-        if (over) {
+    private synchronized void onResponse(HttpClientResponse response) {
+        if (isFinished) {
             return;
         }
-        response.exceptionHandler(this::failed);
+        response.exceptionHandler(this::onFailure);
         if (maxBytes == STATUS_ONLY) {
             complete(response);
             response.request().reset();
             return;
         }
-        response.handler(this::take);
+        response.handler(this::appendChunk);
         response.endHandler(end -> complete(response));
     }
 
-    private synchronized void take(Buffer chunk) {
-        if (over) {
+    private synchronized void appendChunk(Buffer chunk) {
+        if (isFinished) {
             return;
         }
         if (chunk.length() > maxBytes - body.length()) {
@@ -117,20 +120,20 @@ public final class HttpExchange {
     }
 
     private synchronized void complete(HttpClientResponse response) {
-        if (!over) {
-            over = true;
+        if (!isFinished) {
+            isFinished = true;
             promise.complete(new HttpResponse(response, body));
         }
     }
 
-    private void failed(Throwable cause) {
-        cancel(message(cause));
+    private void onFailure(Throwable cause) {
+        cancel(describeFailure(cause));
     }
 
-    /** Ends it, if it has not ended yet, and says why. */
+    /** Aborts the HTTP exchange with this reason, unless the exchange has already ended. */
     public synchronized void cancel(String why) {
-        if (!over) {
-            over = true;
+        if (!isFinished) {
+            isFinished = true;
             if (request != null) {
                 request.reset();
             }
@@ -138,13 +141,15 @@ public final class HttpExchange {
         }
     }
 
-    /** Gives the room of the body back to the budget; once, when it has ended and nobody holds the body. */
+    /** Returns the response body's bytes to the memory budget. Call this once, when the body is no longer needed. */
     public synchronized void release() {
         budget.giveBack(body.length());
     }
 
-    /** With the root cause, which for TLS says what is wrong with a certificate. */
-    private static String message(Throwable cause) {
+    /**
+     * Describes a failure including its root cause, which for a TLS error explains what is wrong with the certificate.
+     */
+    private static String describeFailure(Throwable cause) {
         Throwable root = cause;
         for (int depth = 0; depth < MAX_CAUSES && root.getCause() != null; depth++) {
             root = root.getCause();

@@ -21,17 +21,20 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches pages over HTTP and HTTPS: each within a deadline that covers the whole answer, each of bounded size. A page is
- * fetched over a connection of its own, so that a proxy that reloads, or a server that hangs, spoils no later fetch.
- * Redirects are not followed. HTTPS trusts what the JVM trusts, and checks names.
+ * An HTTP client with a deadline for the whole response and a limit on its size. Each request uses a new connection, so
+ * a reloading proxy or a hanging server cannot affect later requests. Redirects are not followed. HTTPS uses the JVM's
+ * default CAs, and verifies host names.
  *
  * <p>Thread-safe; the futures complete on an event loop.
  */
 public final class HttpFetcher implements AutoCloseable {
-    /** How many fetches from one server may be under way; more wait, within their deadlines. */
+    /** The maximum number of concurrent HTTP requests to one server. Further requests wait, within their deadlines. */
     static final int MAX_PER_SERVER = 32;
 
-    /** The largest sum of all bodies that are under way: a fraction of the heap, however many servers are hostile. */
+    /**
+     * The limit on the total size of all response bodies being received, so that hostile servers cannot exhaust the
+     * heap.
+     */
     static final int MAX_BYTES_UNDER_WAY = 32 << 20;
 
     private static final int HTTP_PORT = 80;
@@ -56,36 +59,36 @@ public final class HttpFetcher implements AutoCloseable {
                 .build();
     }
 
-    /** What goes wrong reaches the request, and whoever asked; without a handler Vert.x would log each time, too. */
+    /** Keeps Vert.x from logging connection errors, which already reach the caller through the failed request. */
     private static void failQuietly(HttpConnection connection) {
-        connection.exceptionHandler(known -> {});
+        connection.exceptionHandler(ignored -> {});
     }
 
     /**
-     * Gets a page. User name and password in the URL are sent as basic authentication.
+     * Sends a GET request. A user name and password in the URL are sent as basic authentication.
      *
-     * @param url of {@code http} or {@code https}, with a host
-     * @param deadline positive; at its end everything that the fetch holds is freed
-     * @param maxBytes the largest body that is taken
-     * @return the page, whatever its status; fails with a {@link FetchException} that says why there is none
+     * @param url an {@code http} or {@code https} URL with a host
+     * @param deadline a positive timeout, after which the request's resources are freed
+     * @param maxBytes the maximum size of the response body
+     * @return the response, whatever its status; fails with a {@link FetchException} if there is no response
      */
     public Future<Page> get(URI url, Duration deadline, int maxBytes) {
         return get(url, Map.of(), deadline, maxBytes);
     }
 
     /**
-     * The same for those who may block; never on an event loop.
+     * Sends a GET request and blocks until the response arrives. Never call this method on an event loop.
      *
-     * @throws FetchException that says why there is no page
+     * @throws FetchException if there is no response
      */
     public Page fetch(URI url, Duration deadline, int maxBytes) throws FetchException {
         return await(get(url, deadline, maxBytes).toCompletionStage().toCompletableFuture());
     }
 
     /**
-     * Blocks until there is what a fetch brings, which has a deadline of its own.
+     * Blocks until a request completes. This method has no timeout, so the request must have its own deadline.
      *
-     * @throws FetchException that says why there is nothing
+     * @throws FetchException if the request fails, or the thread is interrupted
      */
     public static <T> T await(CompletableFuture<T> fetch) throws FetchException {
         try {
@@ -100,7 +103,7 @@ public final class HttpFetcher implements AutoCloseable {
         }
     }
 
-    /** The same with further headers. */
+    /** Sends a GET request with additional headers. */
     public Future<Page> get(URI url, Map<String, String> headers, Duration deadline, int maxBytes) {
         RequestOptions options = options(url, deadline);
         headers.forEach(options::putHeader);
@@ -108,28 +111,28 @@ public final class HttpFetcher implements AutoCloseable {
     }
 
     /**
-     * Asks for a page over HTTP and looks at the status alone: what would follow is not awaited.
+     * Sends a GET request over plain HTTP, and returns the status without waiting for the body.
      *
-     * @param host a name or an address, IPv6 without brackets
-     * @param target path and query as they are sent, beginning with a slash
-     * @param deadline positive; at its end everything that the fetch holds is freed
-     * @return the status; fails with a {@link FetchException} that says why there is none
+     * @param host a name or an IP address, IPv6 without brackets
+     * @param target the encoded path and query, beginning with a slash
+     * @param deadline a positive timeout, after which the request's resources are freed
+     * @return the status; fails with a {@link FetchException} if there is no response
      */
     public Future<Integer> status(String host, int port, String target, Duration deadline) {
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.GET)
                 .setHost(host)
                 .setPort(port)
-                .putHeader("Host", inBrackets(host) + ":" + port)
+                .putHeader("Host", formatHostHeader(host) + ":" + port)
                 .setURI(target)
                 .setConnectTimeout(Math.max(1, deadline.toMillis()));
         return exchange(options, null, deadline, HttpExchange.STATUS_ONLY).map(Page::status);
     }
 
     /**
-     * Posts JSON and looks at the status alone.
+     * Sends JSON in a POST request, and ignores the response body.
      *
-     * @return the status; fails with a {@link FetchException} that says why there is none
+     * @return the status; fails with a {@link FetchException} if there is no response
      */
     public Future<Integer> post(URI url, Map<String, String> headers, Buffer json, Duration deadline) {
         RequestOptions options =
@@ -151,12 +154,15 @@ public final class HttpFetcher implements AutoCloseable {
                 .map(answer -> new Page(answer.head().statusCode(), answer.body()));
     }
 
-    /** As in a URL; the zone of an address means something on this machine only. */
-    private static String inBrackets(String host) {
+    /**
+     * Formats a host for the Host header. An IPv6 address gets brackets, and loses its zone, which is only valid
+     * locally.
+     */
+    private static String formatHostHeader(String host) {
         return host.indexOf(':') < 0 ? host : "[" + host.split("%", 2)[0] + "]";
     }
 
-    /** The host is not taken from {@link URI#getHost}, which knows no names with underscores. */
+    /** Builds a GET request. Parses the host itself, because {@link URI#getHost} rejects names with underscores. */
     private static RequestOptions options(URI url, Duration deadline) {
         boolean tls = "https".equalsIgnoreCase(url.getScheme());
         String authority = withoutAccount(url.getRawAuthority());
@@ -169,7 +175,7 @@ public final class HttpFetcher implements AutoCloseable {
                 .putHeader("Host", authority)
                 .setURI(target(url))
                 .setConnectTimeout(Math.max(1, deadline.toMillis()));
-        String account = account(url);
+        String account = encodeBasicCredentials(url);
         return account == null ? options : options.putHeader("Authorization", "Basic " + account);
     }
 
@@ -182,7 +188,7 @@ public final class HttpFetcher implements AutoCloseable {
         return url.getRawQuery() == null ? path : path + "?" + url.getRawQuery();
     }
 
-    private static @Nullable String account(URI url) {
+    private static @Nullable String encodeBasicCredentials(URI url) {
         String authority = url.getRawAuthority();
         int end = authority.lastIndexOf('@');
         if (end < 0) {

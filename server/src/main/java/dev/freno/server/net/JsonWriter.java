@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes JSON as the original's clients know it: keys in the order given, numbers in their shortest form, {@code <},
- * {@code >} and {@code &} escaped, a newline at the end. So are invisible characters, since some programs end a line at them, and terminals obey
- * them. Numbers must be finite. For one thread.
+ * Writes JSON in the format that clients of the original freno expect: keys in the given order, numbers in their
+ * shortest form, {@code <}, {@code >} and {@code &} escaped, and a final newline. Invisible characters are escaped too,
+ * because some programs treat them as line breaks or terminal commands. Numbers must be finite. Not thread-safe.
  */
 public final class JsonWriter {
     private static final double LARGEST_EXACT = 1L << 53;
@@ -19,13 +19,13 @@ public final class JsonWriter {
 
     private final StringBuilder text = new StringBuilder(160);
 
-    /** What ends all that is still open. */
-    private final StringBuilder ends = new StringBuilder();
+    /** The stack of closing brackets for the JSON objects and arrays that are still open. */
+    private final StringBuilder closingBrackets = new StringBuilder();
 
     private boolean first = true;
     private boolean isPlain;
 
-    /** A value by itself, and a newline. */
+    /** Serializes one value as a JSON document, followed by a newline. */
     public static Buffer of(Object value) {
         return new JsonWriter().value(value).line();
     }
@@ -34,7 +34,10 @@ public final class JsonWriter {
         return new JsonWriter().open('{', '}');
     }
 
-    /** For files and messages that people read as they are: {@code <} stays. */
+    /**
+     * Starts a JSON object that leaves {@code <}, {@code >} and {@code &} unescaped, for output that people read
+     * directly.
+     */
     public static JsonWriter plainObject() {
         JsonWriter json = new JsonWriter();
         json.isPlain = true;
@@ -47,13 +50,13 @@ public final class JsonWriter {
 
     private JsonWriter open(char bracket, char end) {
         text.append(bracket);
-        ends.append(end);
+        closingBrackets.append(end);
         first = true;
         return this;
     }
 
     public JsonWriter openObject() {
-        return next().open('{', '}');
+        return writeSeparator().open('{', '}');
     }
 
     public JsonWriter openObject(String key) {
@@ -73,48 +76,51 @@ public final class JsonWriter {
     }
 
     private JsonWriter close() {
-        int last = ends.length() - 1;
-        text.append(ends.charAt(last));
-        ends.setLength(last);
+        int last = closingBrackets.length() - 1;
+        text.append(closingBrackets.charAt(last));
+        closingBrackets.setLength(last);
         first = false;
         return this;
     }
 
-    /** A text, a number, a truth value, or a list or map of these; null for nothing, and of all else its text. */
+    /**
+     * Writes a field whose value is null, a string, number, boolean, collection or map. Any other value is written as
+     * its {@code toString()}.
+     */
     public JsonWriter put(String key, @Nullable Object value) {
         return key(key).value(value);
     }
 
-    /** The same; left out where there is nothing. */
+    /** Writes a JSON field, or omits the field if its value is null. */
     public JsonWriter putKnown(String key, @Nullable Object value) {
         return value == null ? this : put(key, value);
     }
 
-    /** The same into an array. */
+    /** Appends a value to the open JSON array. */
     public JsonWriter add(@Nullable Object value) {
-        return next().value(value);
+        return writeSeparator().value(value);
     }
 
-    /** Adds what is JSON already. */
+    /** Appends an already serialized JSON value to the open array. */
     public JsonWriter addRaw(String json) {
-        next().text.append(json);
+        writeSeparator().text.append(json);
         return this;
     }
 
-    /** What has been written. */
+    /** Returns the JSON written so far, without closing open objects and arrays. */
     public String text() {
         return text.toString();
     }
 
-    /** All of it, and a newline: ends what is still open. */
+    /** Closes all open objects and arrays, and returns the JSON document followed by a newline. */
     public Buffer line() {
-        while (!ends.isEmpty()) {
+        while (!closingBrackets.isEmpty()) {
             close();
         }
         return Buffer.buffer(text.append('\n').toString());
     }
 
-    private JsonWriter next() {
+    private JsonWriter writeSeparator() {
         if (!first) {
             text.append(',');
         }
@@ -123,7 +129,7 @@ public final class JsonWriter {
     }
 
     private JsonWriter key(String key) {
-        next().string(key);
+        writeSeparator().string(key);
         text.append(':');
         return this;
     }
@@ -199,7 +205,7 @@ public final class JsonWriter {
         if (c < 0x7f) {
             return c < ' ';
         }
-        // Some have two halves.
+        // Some invisible characters are encoded as a surrogate pair.
         int whole = !Character.isSurrogate(c) || !isPaired(value, at)
                 ? c
                 : Character.isHighSurrogate(c) ? value.codePointAt(at) : value.codePointBefore(at + 1);

@@ -2,7 +2,7 @@ package dev.freno.server.net;
 
 import java.time.Duration;
 
-/** How many lines may go to the log within a window of time; what is more is counted. Thread-safe. */
+/** Limits the number of log lines per time window, and counts the suppressed lines. Thread-safe. */
 public final class LineBudget {
     private final int maxLines;
     private final long windowNanos;
@@ -14,12 +14,14 @@ public final class LineBudget {
         this.windowNanos = window.toNanos();
     }
 
-    /** Whether one more line may be written. */
+    /** Counts one log line, and returns true if the line is within the current window's limit. */
     public synchronized boolean tryTake() {
         return ++lines <= maxLines;
     }
 
-    /** Begins a new window when it is time, and then returns how many lines were not written in the one before; else 0. */
+    /**
+     * Starts a new window if the current one is over, and returns the number of lines that it suppressed; otherwise 0.
+     */
     public synchronized int tick(long nowNanos) {
         if (nowNanos < windowEndNanos) {
             return 0;

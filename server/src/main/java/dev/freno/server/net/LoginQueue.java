@@ -5,25 +5,29 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets only some log in to databases at a time. A login takes a hundred times the CPU of a question, here and on the server: if a thousand begin
- * at once, most of them are late, are given up on, and begin anew. Each that is late halves the places, and each that is not adds one. Thread-safe.
+ * Limits the number of concurrent database logins. A login costs a hundred times the CPU of a probe, in freno and on
+ * the server, so a thousand simultaneous logins would mostly time out and start over. Each timeout halves the limit,
+ * and every other login raises it by one. Thread-safe.
  *
- * <p>Who waits has a connection to the server already, so that machines that are down hold up nobody.
+ * <p>A socket enters the queue only after its TCP connection is open, so unreachable hosts delay no other login.
  */
 public final class LoginQueue {
-    /** For the sockets that a thread connects meanwhile; others need not wait. */
+    /** The login queue for sockets that the current thread connects. If this value is not bound, logins do not wait. */
     public static final ScopedValue<LoginQueue> CURRENT = ScopedValue.newInstance();
 
     static final int MOST = 32;
     static final int FEWEST = 4;
 
-    /** Servers that hang may have all places. MySQL itself gives up on a client after ten seconds. */
+    /**
+     * The longest wait for a login slot, since hanging servers may hold all slots. MySQL drops a client after ten
+     * seconds.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(8);
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition hasPlace = lock.newCondition();
+    private final Condition slotFreed = lock.newCondition();
     private final Duration patience;
-    private int places = MOST;
+    private int slots = MOST;
     private int taken;
 
     public LoginQueue() {
@@ -34,13 +38,16 @@ public final class LoginQueue {
         this.patience = patience;
     }
 
-    /** Waits for a place, which is to be given back. If there is none for long, it is time to go on all the same. */
+    /**
+     * Waits for a login slot, which {@link #leave} must release. After the maximum wait, proceeds even without a free
+     * slot.
+     */
     void enter() {
         lock.lock();
         try {
             long left = patience.toNanos();
-            while (taken >= places && left > 0) {
-                left = hasPlace.awaitNanos(left);
+            while (taken >= slots && left > 0) {
+                left = slotFreed.awaitNanos(left);
             }
         } catch (InterruptedException over) {
             Thread.currentThread().interrupt();
@@ -50,25 +57,25 @@ public final class LoginQueue {
         }
     }
 
-    /** @param isLate whether the server did not answer in time */
+    /** Releases a login slot, and halves the limit if the login has timed out ({@code isLate}). */
     void leave(boolean isLate) {
         lock.lock();
         try {
             taken--;
-            places = isLate ? Math.max(FEWEST, places / 2) : Math.min(MOST, places + 1);
-            // For the place that was taken, and the one that is new.
-            hasPlace.signal();
-            hasPlace.signal();
+            slots = isLate ? Math.max(FEWEST, slots / 2) : Math.min(MOST, slots + 1);
+            // Wake two waiters: one for the released slot, and one for the slot that a higher limit adds.
+            slotFreed.signal();
+            slotFreed.signal();
         } finally {
             lock.unlock();
         }
     }
 
-    /** How many may still begin at once; negative if some went on without a place. */
+    /** Returns the number of free login slots, which is negative if more logins are running than the limit allows. */
     int free() {
         lock.lock();
         try {
-            return places - taken;
+            return slots - taken;
         } finally {
             lock.unlock();
         }

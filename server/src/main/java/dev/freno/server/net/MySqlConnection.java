@@ -8,8 +8,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 public final class MySqlConnection extends SqlConnection {
-    /** If the server stops a statement during one of these functions, it returns a number as if nothing had happened. */
-    private static final Pattern HIDES_A_STOP =
+    /**
+     * Matches SLEEP() and BENCHMARK(). If the statement timeout interrupts one of these functions, the server returns a
+     * normal result instead of an error.
+     */
+    private static final Pattern HIDES_TIMEOUT =
             Pattern.compile("\\b(sleep|benchmark)\\s*\\(", Pattern.CASE_INSENSITIVE);
 
     private static final int STOPPED = 1969;
@@ -28,7 +31,7 @@ public final class MySqlConnection extends SqlConnection {
         return version;
     }
 
-    /** The server stops each statement after this time. */
+    /** Records the statement timeout that was set for this session on the server. */
     void limited(Duration limit) {
         limitNanos = limit.toNanos();
     }
@@ -37,20 +40,23 @@ public final class MySqlConnection extends SqlConnection {
     protected Table ask(String sql, int maxRows) throws SQLException {
         long beganNanos = nowNanos();
         Table answer = super.ask(sql, maxRows);
-        if (nowNanos() - beganNanos >= limitNanos && HIDES_A_STOP.matcher(sql).find()) {
+        if (nowNanos() - beganNanos >= limitNanos && HIDES_TIMEOUT.matcher(sql).find()) {
             throw new SQLException("stopped", null, STOPPED);
         }
         return answer;
     }
 
-    /** Each account sees its own connections and may end them. Of others it ends none, whatever its rights: another server may answer by now. */
+    /**
+     * Kills an earlier connection if it is still in the process list, which needs no privilege. Only a connection of
+     * the same user is killed, because another server may have this address by now, and use the same connection id.
+     */
     @Override
     public boolean end(SqlConnection earlier) throws SQLException {
         long id = earlier.driver().unwrap(org.mariadb.jdbc.Connection.class).getThreadId();
-        String its =
+        String findSession =
                 "select id from information_schema.processlist where user() like concat(user, '@%') and id = " + id;
         for (int i = 0; i < ATTEMPTS; i++) {
-            if (ask(its, 1).rowCount() == 0) {
+            if (ask(findSession, 1).rowCount() == 0) {
                 return true;
             }
             try {

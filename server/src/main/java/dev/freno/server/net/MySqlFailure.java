@@ -17,14 +17,14 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an error means for a reading. Only what happens before the server is reached counts as "could not connect",
- * because such failures may be excused by configuration: a server that is up and refuses is not. Pure.
+ * Classifies a MySQL or network error of a probe. Only a failure to reach a database server counts as "could not
+ * connect", which {@code IgnoreDialTcpErrors} can excuse. A server that is up and refuses the login is never excused.
  *
- * @param why bounded in length
- * @param retry how soon to try again where it was the login that failed
+ * @param why the reason, of bounded length
+ * @param retry how soon to reconnect, if the login has failed
  */
 public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
-    /** What follows from an error alone. */
+    /** The MySQL error codes that identify a cause by themselves, such as 1045 for a wrong password. */
     private static final Map<Integer, Cause> CAUSES = Map.ofEntries(
             Map.entry(1040, Cause.NO_CONNECTION_LEFT),
             Map.entry(1203, Cause.NO_CONNECTION_LEFT),
@@ -47,59 +47,62 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
             Map.entry(3159, Cause.TLS_DEMANDED));
 
     /**
-     * Errors of a server that does not have what a statement names: the statement itself, a table, a column, a routine,
-     * a variable, or one of these that is switched off.
+     * The MySQL error codes for unsupported syntax, an unknown table, column, routine or variable, and a disabled
+     * feature.
      */
-    private static final Set<Integer> NOT_KNOWN = Set.of(1054, 1064, 1109, 1146, 1193, 1235, 1305, 3167);
+    private static final Set<Integer> UNSUPPORTED_ERRORS = Set.of(1054, 1064, 1109, 1146, 1193, 1235, 1305, 3167);
 
     private static final int UNKNOWN_COLUMN = 1054;
     private static final int COLUMN_DENIED = 1143;
 
     /**
-     * Errors that say that the account, or the way in which it comes, is not welcome: wrong password, no such account,
-     * no right to the schema, the table, the column or the statement, no such schema, host not allowed, password
-     * expired, account locked, plain connections forbidden, TLS not offered (a "bad handshake").
+     * The MySQL error codes that deny access: wrong password, unknown account or schema, missing privilege, host not
+     * allowed, expired password, locked account, TLS required, and TLS not offered ("bad handshake").
      */
     private static final Set<Integer> ACCESS_ERRORS = Set.of(
             1043, 1044, 1045, 1049, 1130, 1142, 1143, 1227, 1370, 1524, 1698, 1820, 1862, 3118, 3159, 3955, 4151);
 
-    /** Of the server, of the driver, and of what stands between them. */
+    /** The MySQL error codes for an authentication plugin that the client does not support or cannot load. */
     private static final Set<Integer> METHOD_ERRORS = Set.of(1251, 2059);
 
     private static final int HOST_IS_BLOCKED = 1129;
     private static final int BAD_HANDSHAKE = 1043;
 
-    /** Too many connections to the server, of this account at once, and of this account within an hour. */
+    /**
+     * The MySQL error codes for too many connections: to the server, for this account, and for this account per hour.
+     */
     private static final Set<Integer> FULL_ERRORS = Set.of(1040, 1203, 1226);
 
-    /** The server has ended a statement at the limit that the session has, in MariaDB and in MySQL. */
+    /** The error codes for an exceeded statement timeout, in MariaDB and in MySQL. */
     private static final Set<Integer> LIMIT_ERRORS = Set.of(1969, 3024);
 
-    /** What is said of a statement that the server has ended because it took too long. */
+    /** The failure message for a query that the server has cancelled at its statement timeout. */
     public static final String STOPPED = "the query was stopped at its time limit";
 
     private static final String ACCESS_STATES = "28";
     private static final int MAX_DETAIL = 200;
 
-    /** So the driver says that it does not have a login method, or that it may not use it. */
+    /** Matches the driver's message about an authentication plugin that it lacks or may not use. */
     private static final Pattern METHOD = Pattern.compile("plugin.*'([\\w.-]{1,64})'");
 
-    /** Methods of the driver's by which the server gets the password itself. */
+    /** The authentication plugins that send the password to the server in clear text. */
     private static final Set<String> METHODS_IN_CLEAR = Set.of("mysql_clear_password", "dialog");
 
-    /** What the driver says of TLS without an exception of TLS. */
+    /** Matches the TLS failures that the driver reports only in a message, without an {@link SSLException}. */
     private static final Pattern BAD_TLS =
             Pattern.compile("(?:Trying to connect with ssl, but |SSL hostname verification failed : )([^\n]*)");
 
     private static final Pattern CONNECTION_NUMBER = Pattern.compile("^\\(conn=-?\\d+\\) ");
-    /** So a replica names where it connects to, and as whom. */
+    /**
+     * Matches {@code 'user@host:port'}, the form in which a replica's connection errors name its replication source.
+     */
     private static final Pattern SOURCE = Pattern.compile("'[^'\\s]*@([^'\\s]*:\\d+)'");
 
     private static final Pattern ACCOUNT = Pattern.compile("user '(.*?'@'[^']*'|[^']*')");
 
-    /** There is no connection to the host. */
+    /** Classifies a failure to open a connection to the host. */
     public static MySqlFailure of(IOException unreachable) {
-        String text = shortened(message(unreachable));
+        String text = truncate(message(unreachable));
         Note why = unreachable instanceof UnknownHostException
                 ? new Note("unknown name " + text, Cause.UNKNOWN_NAME)
                 : Note.of(text);
@@ -107,21 +110,21 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
     }
 
     private MySqlFailure(FailureKind kind, String detail, @Nullable Cause cause, Retry retry) {
-        this(kind, new Note(shortened(detail), cause), retry);
+        this(kind, new Note(truncate(detail), cause), retry);
     }
 
-    /** The reason in words; names no account. */
+    /** Returns the reason for the failure as text, with the names of database accounts removed. */
     public String detail() {
         return why.text();
     }
 
-    /** The host was reached, and something failed after that. */
+    /** Classifies an error that occurred after the host was reached, during the login or a query. */
     public static MySqlFailure of(SQLException error) {
         String text = message(error);
         SSLException badTls = SqlConnection.cause(error, SSLException.class);
-        Matcher toldOfTls = BAD_TLS.matcher(text);
-        if (badTls != null || toldOfTls.find()) {
-            String why = badTls == null ? toldOfTls.group(1) : message(badTls);
+        Matcher tlsMessage = BAD_TLS.matcher(text);
+        if (badTls != null || tlsMessage.find()) {
+            String why = badTls == null ? tlsMessage.group(1) : message(badTls);
             return new MySqlFailure(FailureKind.AUTH, "TLS failed: " + why, Cause.BAD_CERTIFICATE, Retry.RARELY);
         }
         IOException broken = SqlConnection.cause(error, IOException.class);
@@ -130,7 +133,8 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
         }
         if (broken != null) {
             FailureKind kind = broken instanceof SocketTimeoutException ? FailureKind.TIMEOUT : FailureKind.QUERY;
-            // Freno itself ends a login in which the server wants what it does not get.
+            // A ProtocolException means that freno aborted the login, because the server requested a clear-text
+            // password.
             Retry retry = broken instanceof ProtocolException ? Retry.RARELY : Retry.SOON;
             return new MySqlFailure(kind, message(broken), null, retry);
         }
@@ -144,7 +148,7 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
         }
         FailureKind kind = kind(error);
         return switch (kind) {
-            case LOGIN_METHOD -> new MySqlFailure(kind, method(text), null, Retry.RARELY);
+            case LOGIN_METHOD -> new MySqlFailure(kind, describeAuthPluginError(text), null, Retry.RARELY);
             case AUTH, BARRED ->
                 new MySqlFailure(kind, text, cause, error.getErrorCode() == BAD_HANDSHAKE ? Retry.RARELY : Retry.LATER);
             default -> new MySqlFailure(kind, text, cause, Retry.SOON);
@@ -152,13 +156,14 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
     }
 
     /**
-     * Whether the server does not know the statement, or something in it, so that another form of the question may do.
+     * Returns true if the server lacks the syntax or an object that a statement uses, so that a fallback query may
+     * work.
      */
     public static boolean isNotKnown(SQLException error) {
-        return NOT_KNOWN.contains(error.getErrorCode());
+        return UNSUPPORTED_ERRORS.contains(error.getErrorCode());
     }
 
-    /** Whether a column is missing, or the account may not read it. */
+    /** Returns true if the error reports an unknown column, or a column that the account may not read. */
     public static boolean isAboutAColumn(SQLException error) {
         return error.getErrorCode() == UNKNOWN_COLUMN || error.getErrorCode() == COLUMN_DENIED;
     }
@@ -177,7 +182,7 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
         return isDenied ? FailureKind.AUTH : FailureKind.QUERY;
     }
 
-    private static String method(String text) {
+    private static String describeAuthPluginError(String text) {
         Matcher named = METHOD.matcher(text);
         if (!named.find()) {
             return text;
@@ -191,16 +196,16 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
 
     private static String message(Throwable error) {
         String message = error.getMessage();
-        String told = message == null ? error.getClass().getSimpleName() : message;
-        return withoutAccounts(CONNECTION_NUMBER.matcher(told).replaceFirst(""));
+        String text = message == null ? error.getClass().getSimpleName() : message;
+        return withoutAccounts(CONNECTION_NUMBER.matcher(text).replaceFirst(""));
     }
 
-    /** The same words of a server without the names of accounts that it mentions. */
+    /** Removes the names of database accounts from a server's error message. */
     public static String withoutAccounts(String text) {
         return SOURCE.matcher(ACCOUNT.matcher(text).replaceAll("user …")).replaceAll("$1");
     }
 
-    private static String shortened(String text) {
+    private static String truncate(String text) {
         return text.length() <= MAX_DETAIL ? text : text.substring(0, MAX_DETAIL) + "…";
     }
 }

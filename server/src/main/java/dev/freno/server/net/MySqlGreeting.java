@@ -53,7 +53,9 @@ public final class MySqlGreeting {
         return secondByte < packet.length && (packet[secondByte] & CLIENT_SSL_IN_SECOND_BYTE) != 0;
     }
 
-    /** The stream for the driver: the greeting, unless the driver has read it already, and then the rest. */
+    /**
+     * Returns the input stream for the driver: the unread part of the server's greeting, followed by the socket's data.
+     */
     public InputStream followedBy(InputStream rest) {
         return unread.available() == 0 ? rest : new SequenceInputStream(unread, rest);
     }

@@ -25,16 +25,16 @@ import org.mariadb.jdbc.client.util.ClosableLock;
  */
 public final class MySqlLogin {
     /**
-     * The methods that hide the password from an eavesdropper. With {@code caching_sha2_password}, an impostor can
-     * still get it: the driver sends the password, encrypted by TLS or by the server's key, to any server that reports
-     * a cache miss.
+     * The authentication plugins that hide the password from an eavesdropper. With {@code caching_sha2_password}, an
+     * impostor can still get it: the driver sends the password, encrypted by TLS or by the server's key, to any server
+     * that reports a cache miss.
      */
     private static final String METHODS = "mysql_native_password,caching_sha2_password,client_ed25519,parsec";
 
     private static final String METHODS_IN_CLEAR = ",mysql_clear_password,dialog";
 
     static {
-        // The driver logs each statement at DEBUG. It reads this when its first class is loaded.
+        // The driver logs each statement at DEBUG, and reads this property when its first class is loaded.
         if (System.getProperty("mariadb.logging.disable") == null) {
             System.setProperty("mariadb.logging.disable", "true");
         }
@@ -46,11 +46,14 @@ public final class MySqlLogin {
     private final Moments moments;
     private final ServerLogins logins;
 
-    /** Whether the logins are those of a command, whose own session has already used the server's method. */
+    /**
+     * True if the logins come from a command's {@code --database} option. The command has already logged in with the
+     * server's authentication plugin, so clear-text plugins are allowed, too.
+     */
     private final boolean allowsEveryMethod;
 
     /**
-     * The account, and the protection of its sessions.
+     * A MySQL account, with the settings of its sessions.
      *
      * @param schema the session's default database
      * @param collation the session's collation; empty for the default of utf8mb4
@@ -58,11 +61,11 @@ public final class MySqlLogin {
     public record Account(String user, Secret password, String schema, String collation, Tls tls) {}
 
     /**
-     * Does not connect yet.
+     * Prepares logins with a configured account, without connecting yet.
      *
-     * @param limit the time for connecting, for the login, and for each answer
-     * @param maxAnswerBytes the size of the largest answer
-     * @throws IllegalArgumentException naming the file of the trusted authorities, if it cannot be used
+     * @param limit the timeout for connecting, for the login, and for each response
+     * @param maxAnswerBytes the maximum size of a response
+     * @throws IllegalArgumentException naming the CA file, if that file cannot be used
      */
     public MySqlLogin(Account account, Duration limit, int maxAnswerBytes, Moments moments) {
         this(account, null, limit, maxAnswerBytes, moments);
@@ -87,21 +90,21 @@ public final class MySqlLogin {
     }
 
     /**
-     * Logs in.
+     * Connects to a MySQL server, logs in, and sets the session's statement timeout.
      *
-     * @throws IOException if there is no connection to the host at all
-     * @throws SQLException if the server was reached, and there is none all the same
+     * @throws IOException if the host cannot be reached
+     * @throws SQLException if the host was reached, but the login failed
      */
     public MySqlConnection connect(InstanceKey host) throws IOException, SQLException {
         return connect(host, false);
     }
 
     /**
-     * Logs in to a server that understands hardly any statement, such as an admin interface of ProxySQL: nothing is
-     * sent but the login.
+     * Logs in without sending any statement, for servers that support hardly any SQL, such as ProxySQL's admin
+     * interface.
      *
-     * @throws IOException if there is no connection to the host at all
-     * @throws SQLException if the server was reached, and there is none all the same
+     * @throws IOException if the host cannot be reached
+     * @throws SQLException if the host was reached, but the login failed
      */
     public MySqlConnection connectSilently(InstanceKey host) throws IOException, SQLException {
         return connect(host, true);
@@ -116,7 +119,7 @@ public final class MySqlLogin {
                 new GuardedSocket(moments, limit, maxAnswerBytes, login.tls() != Tls.Mode.DISABLED, isVerifiedFirst);
         try {
             socket.connect(login.resolve(host), millis());
-            // A connection that is given up on is reset, so that neither side keeps the remains of it.
+            // Close an abandoned connection with a TCP reset, so that neither side keeps a half-closed socket.
             socket.setSoLinger(true, 0);
             Tls.Mode mode = login.isTlsOptional() && !negotiateTls(socket) ? Tls.Mode.DISABLED : login.tls();
             Configuration options = options(host, login, mode);
@@ -138,7 +141,10 @@ public final class MySqlLogin {
         }
     }
 
-    /** Reports a failure as the driver would, if it had read the greeting: the server was reached. */
+    /**
+     * Reads the server's greeting, and returns true if it offers TLS. A failure becomes an SQLException, as in the
+     * driver, because the server was reached.
+     */
     private static boolean negotiateTls(GuardedSocket socket) throws SQLException {
         try {
             return socket.negotiateTls();
@@ -147,7 +153,10 @@ public final class MySqlLogin {
         }
     }
 
-    /** A server keeps executing a statement after its client has disconnected. MySQL can limit only {@code SELECT}. */
+    /**
+     * Sets the session's statement timeout, because a server keeps executing a statement after its client has
+     * disconnected. MySQL can limit only {@code SELECT}.
+     */
     private void limitStatements(MySqlConnection connection) throws SQLException {
         long millis = BoundedSocket.statementMillis(limit);
         try {
@@ -160,7 +169,7 @@ public final class MySqlLogin {
             if (connection.isClosed()) {
                 throw unknown;
             }
-            // An old version, or a proxy. The next connection ends what this one may leave.
+            // Old versions and proxies lack the timeout variable. The next connection kills any statement left running.
         }
     }
 
@@ -191,10 +200,9 @@ public final class MySqlLogin {
         options.setProperty("allowLocalInfile", "false");
         options.setProperty("permitRedirect", "false");
         options.setProperty("jdbcCompliantTruncation", "false");
-        // A server can begin a transaction for each session, which then sees old rows and keeps them from being
-        // cleaned.
+        // If the server's default is autocommit=0, the session would keep reading an old snapshot, and block purge.
         options.setProperty("autocommit", "true");
-        // Else it looks through the class path for them, at each login.
+        // Without this cache, the driver scans the class path for codecs at each login.
         options.setProperty("cacheCodecs", "true");
         options.setProperty("connectionAttributes", "program_name:freno");
         if (!account.collation().isEmpty()) {

@@ -4,8 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether something fails just now, for those who log it: once when it begins, once more when the reason is another one, and once when it
- * works again. Where many things can fail, a {@link LineBudget} bounds the lines.
+ * Tracks whether an operation is currently failing, so that the caller logs only the first failure, a change of the
+ * reason, and the recovery. If many operations can fail at once, a {@link LineBudget} limits the log lines.
  *
  * <pre>{@code
  * if (outage.begins(e.toString())) {
@@ -22,22 +22,24 @@ import org.jspecify.annotations.Nullable;
 public final class Outage {
     private @Nullable Object reason;
 
-    /** It failed. Returns whether it had worked until now. */
+    /** Records a failure. Returns true if the failure starts a new outage. */
     public boolean begins() {
         return begins("");
     }
 
-    /** It failed. Returns whether it had worked until now, or had failed for another reason. */
+    /**
+     * Records a failure. Returns true if the failure starts a new outage, or has another reason than the previous one.
+     */
     public synchronized boolean begins(Object why) {
-        boolean isNews = !Objects.equals(reason, why);
+        boolean hasChanged = !Objects.equals(reason, why);
         reason = why;
-        return isNews;
+        return hasChanged;
     }
 
-    /** It worked. Returns whether it had failed until now. */
+    /** Records a success. Returns true if the success ends an outage. */
     public synchronized boolean ends() {
-        boolean isNews = reason != null;
+        boolean hasChanged = reason != null;
         reason = null;
-        return isNews;
+        return hasChanged;
     }
 }

@@ -9,7 +9,9 @@ import org.postgresql.ssl.WrappedFactory;
 
 /** The {@code sslfactory} of PostgreSQL's driver for a {@link ServerLogin}. The driver checks the host name itself. */
 public class PostgresTls extends WrappedFactory {
-    /** Called by the driver, on the thread that logs in. */
+    /**
+     * Creates the TLS socket factory for the current login. PostgreSQL's driver calls this on the thread that logs in.
+     */
     public PostgresTls() throws GeneralSecurityException {
         this(ServerLogin.CURRENT.get().trust(), ServerLogin.CURRENT.get().clientKey());
     }

@@ -7,22 +7,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements that a server has answered with an error. The error is the answer to the same statement for a while, since PostgreSQL writes each
- * into its log, and other statements go on as ever. Each wait is twice the one before. Confined to the thread of its connection.
+ * Backs off from statements that the server has rejected, because PostgreSQL logs every failed statement. During the
+ * back-off, the statement fails with its previous error without being sent; other statements are not affected. The
+ * delay doubles with each failure. Confined to the thread of its connection.
  */
 final class RefusedStatements {
     static final long FIRST_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** For what may pass without anybody's help, such as a division by zero, or a question that takes too long. */
+    /** The longest back-off after an error that may be transient, such as a division by zero or a statement timeout. */
     static final long LONGEST_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** For what somebody has to change: a typing error, a missing grant, table or function. */
+    /**
+     * The longest back-off after an error that an operator must fix: a syntax error, or a missing grant, table or
+     * function.
+     */
     static final long LONGEST_WRONG_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final String WRONG_STATES = "42";
     private static final String UNSUPPORTED = "0A000";
 
-    /** There are a few for each metric. */
+    /** The maximum number of failed statements to track. Each metric uses only a few statements. */
     private static final int MAX_KNOWN = 200;
 
     private final Map<String, Refusal> refusals = new HashMap<>();
@@ -50,7 +54,7 @@ final class RefusedStatements {
         refusals.remove(sql);
     }
 
-    /** Somebody may have changed what is wrong: all may be sent at once. */
+    /** Clears all back-offs, so that every failed statement is retried at once. Its cause may have been fixed. */
     void forget() {
         refusals.clear();
     }

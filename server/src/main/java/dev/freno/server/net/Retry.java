@@ -2,20 +2,20 @@ package dev.freno.server.net;
 
 import java.time.Duration;
 
-/** How soon it is worth trying to connect again. Each wait is twice the one before, up to a longest one. */
+/** The back-off policy for reconnecting to a database server. The delay doubles with each attempt, up to a maximum. */
 public enum Retry {
-    /** What is wrong may heal by itself. A host that is back must not stay unread for a second. */
+    /** Retries quickly after a transient failure, so that a host that has recovered is probed again within a second. */
     SOON(Duration.ofMillis(50), Duration.ofMillis(800)),
     /**
-     * Each attempt costs the server something: it has no connection left, a question of freno hangs there, or it is no
-     * database at all. It must be noticed within seconds when that is over.
+     * Retries slowly, because each attempt burdens the server: it is out of connections, a probe still hangs there, or
+     * it is not a database. A recovery is still noticed within seconds.
      */
     SLOWLY(Duration.ofMillis(100), Duration.ofSeconds(5)),
-    /** The server refuses the login until somebody changes something. */
+    /** Retries after up to a minute, because the server refuses the login until an operator changes something. */
     LATER(Duration.ofSeconds(1), Duration.ofMinutes(1)),
     /**
-     * The same, and freno broke the login off. After a hundred of those in a row, by default, a server bars the machine
-     * for all programs on it ({@code max_connect_errors}): that many take a day.
+     * Retries after up to 15 minutes, because freno had to abort the login. After {@code max_connect_errors} aborted
+     * logins in a row (100 by default), MySQL blocks all programs on this machine. At this rate, that takes a day.
      */
     RARELY(Duration.ofSeconds(1), Duration.ofMinutes(15));
 

@@ -11,9 +11,9 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that one connection to a database server needs for its login.
+ * The credentials and TLS settings for one connection to a database server.
  *
- * @param address where to connect instead of the server's host and port, such as a Unix socket; null for nowhere else
+ * @param address overrides the server's host and port, for example with a Unix socket; null for no override
  * @param isTlsOptional whether the session is unencrypted, instead of refused, if the server does not offer TLS
  * @param trust checks the server's certificate
  * @param clientKey presents the client certificate; null if there is none
@@ -29,7 +29,7 @@ public record ServerLogin(
     /** The login in progress on this thread. The drivers create their TLS plugins by name, without arguments. */
     public static final ScopedValue<ServerLogin> CURRENT = ScopedValue.newInstance();
 
-    /** Where to connect for this server. Blocks while the host name is resolved. */
+    /** Returns the socket address to connect to for this server. Blocks while the host name is resolved. */
     public SocketAddress resolve(InstanceKey server) throws UnknownHostException {
         return address == null ? new InetSocketAddress(HostNames.find(server.host()), server.port()) : address;
     }

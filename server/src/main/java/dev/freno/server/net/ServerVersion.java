@@ -5,18 +5,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The version a server announces.
+ * The version that a MySQL or MariaDB server announces in its greeting.
  *
- * @param mariaDb whether it is MariaDB, else MySQL or one of its kin
- * @param number the version as one comparable number, 0 if the text tells none
+ * @param mariaDb true for MariaDB; false for MySQL and compatible servers
+ * @param number the version as one comparable number, such as 8000036 for 8.0.36; 0 if the version cannot be parsed
  */
 public record ServerVersion(boolean mariaDb, int number) {
-    /** MariaDB puts this before its own version, for the sake of old replicas. */
+    /** The prefix that MariaDB puts before its version number, for compatibility with old replicas. */
     private static final String MARIADB_DISGUISE = "5.5.5-";
 
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})(?:\\.(\\d{1,3}))?.*");
 
-    /** Reads an announcement such as {@code 8.0.36-28} or {@code 5.5.5-10.6.12-MariaDB-log}; never fails. */
+    /** Parses a server version such as {@code 8.0.36-28} or {@code 5.5.5-10.6.12-MariaDB-log}. Never throws. */
     public static ServerVersion parse(String announced) {
         boolean mariaDb = announced.toLowerCase(Locale.ROOT).contains("mariadb");
         String text = mariaDb && announced.startsWith(MARIADB_DISGUISE)
@@ -38,7 +38,7 @@ public record ServerVersion(boolean mariaDb, int number) {
         return new ServerVersion(mariaDb, (major * 1_000 + minor) * 1_000 + patch);
     }
 
-    /** For the operator's eyes. */
+    /** Formats the version for messages, such as {@code MySQL 8.0.36}. */
     @Override
     public String toString() {
         return (mariaDb ? "MariaDB " : "MySQL ") + number / 1_000_000 + "." + number / 1_000 % 1_000 + "."

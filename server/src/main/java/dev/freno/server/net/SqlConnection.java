@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a database server. For one thread, but for {@link #abort}. */
+/** A JDBC connection to a database server. Not thread-safe, except for {@link #abort}. */
 public class SqlConnection implements AutoCloseable {
     private final Connection driver;
     private final Statement statement;
@@ -21,9 +21,9 @@ public class SqlConnection implements AutoCloseable {
     private final RefusedStatements refused = new RefusedStatements();
 
     /**
-     * One that is logged in.
+     * Wraps a JDBC connection that is already logged in.
      *
-     * @param socket under the driver's connection
+     * @param socket the socket that the JDBC connection uses
      */
     public SqlConnection(Connection driver, BoundedSocket socket, InetAddress address) throws SQLException {
         this.driver = driver;
@@ -32,24 +32,24 @@ public class SqlConnection implements AutoCloseable {
         this.statement = driver.createStatement();
     }
 
-    /** Where the server was found when the connection was made. */
+    /** Returns the IP address that the server's host name resolved to when this connection was opened. */
     public InetAddress address() {
         return address;
     }
 
-    /** The driver's own, for what {@link #query} is too simple for. */
+    /** Returns the underlying JDBC connection, for work that {@link #query} does not support. */
     public Connection driver() {
         return driver;
     }
 
-    /** Asks; an answer without rows, as to an update, is {@link Table#EMPTY}. */
+    /** Executes an SQL statement. A statement without a result set, such as an update, returns {@link Table#EMPTY}. */
     public Table query(String sql) throws SQLException {
         return query(sql, Table.MAX_ROWS);
     }
 
     /**
-     * The same where more rows are to be kept, or fewer; the others are counted. A statement that the server has refused lately is not sent again
-     * at once, and fails with the same error.
+     * Executes an SQL statement, keeps up to {@code maxRows} rows, and only counts the rest. A statement that the
+     * server has recently rejected is not sent again at once, but fails with the same error.
      */
     public final Table query(String sql, int maxRows) throws SQLException {
         refused.check(sql, socket.nowNanos());
@@ -63,16 +63,16 @@ public class SqlConnection implements AutoCloseable {
         }
     }
 
-    /** Sends what was refused before without waiting any longer. */
+    /** Ends the back-off for rejected statements, so that their next execution is sent to the server. */
     public void tryAgain() {
         refused.forget();
     }
 
     /**
-     * Ends what an earlier connection of the same account may have left running on the server, which goes on with a statement after its client has
-     * gone.
+     * Stops any statement that an earlier connection of the same account has left running, because a server keeps
+     * executing a statement after its client has disconnected. The default implementation does nothing.
      *
-     * @return whether it is over
+     * @return true if the earlier session is gone, or needs no stopping
      */
     public boolean end(SqlConnection earlier) throws SQLException {
         return true;
@@ -82,7 +82,7 @@ public class SqlConnection implements AutoCloseable {
         return socket.nowNanos();
     }
 
-    /** Asks the server in any case. */
+    /** Sends an SQL statement to the server, regardless of any back-off. */
     protected Table ask(String sql, int maxRows) throws SQLException {
         if (!statement.execute(sql)) {
             return Table.EMPTY;
@@ -92,7 +92,7 @@ public class SqlConnection implements AutoCloseable {
         }
     }
 
-    /** The first rows of an answer. */
+    /** Copies up to {@code maxRows} rows of a result set into a table, and counts all rows. */
     protected static Table read(ResultSet answer, int maxRows) throws SQLException {
         ResultSetMetaData form = answer.getMetaData();
         List<String> columns = new ArrayList<>();
@@ -105,7 +105,7 @@ public class SqlConnection implements AutoCloseable {
             if (count++ < maxRows) {
                 @Nullable Object[] cells = new @Nullable Object[columns.size()];
                 for (int i = 0; i < cells.length; i++) {
-                    // To PostgreSQL's driver a truth value is a bit, too.
+                    // PostgreSQL's driver reports boolean columns as BIT, too.
                     cells[i] = form.getColumnType(i + 1) == Types.BIT
                                     && !form.getColumnTypeName(i + 1).equals("bool")
                             ? (Object) answer.getLong(i + 1)
@@ -117,7 +117,7 @@ public class SqlConnection implements AutoCloseable {
         return new Table(columns, rows, count);
     }
 
-    /** What an error of a driver has for a reason, of this type; null for none. */
+    /** Returns the first exception of this type in an error's chain of causes, or null if there is none. */
     public static <T> @Nullable T cause(Throwable error, Class<T> type) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (type.isInstance(cause)) {
@@ -127,12 +127,12 @@ public class SqlConnection implements AutoCloseable {
         return null;
     }
 
-    /** Whether the connection is known to be over. */
+    /** Returns true if the driver has noticed that the connection is closed. Does not contact the server. */
     public boolean isClosed() throws SQLException {
         return driver.isClosed();
     }
 
-    /** Says goodbye and closes the socket. Waits for no answer. */
+    /** Logs out from the server and closes the socket, without waiting for a response. */
     @Override
     public void close() {
         try {
@@ -143,12 +143,12 @@ public class SqlConnection implements AutoCloseable {
         }
     }
 
-    /** Closes the socket at once, whatever is asked on it, which then fails; any thread. */
+    /** Closes the socket at once, which makes a running statement fail. Any thread may call this method. */
     public void abort() {
         try {
             socket.close();
         } catch (IOException alreadyOver) {
-            // It holds nothing any more.
+            // The socket is unusable either way, so there is nothing left to release.
         }
     }
 }

@@ -8,20 +8,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a query: its first rows, and how many there were.
+ * The result of an SQL query: its first rows, and its total row count.
  *
  * @param columns the names of the columns
- * @param rows at most {@link #MAX_ROWS} rows, one cell for each column; a cell is null, a number, a text or what else the
- *     driver makes of it
- * @param rowCount all rows, also those that were not kept
+ * @param rows the kept rows, by default at most {@link #MAX_ROWS}; a cell is null, a number or a string
+ * @param rowCount the number of all rows, including those that were not kept
  */
 public record Table(List<String> columns, List<@Nullable Object[]> rows, int rowCount) {
-    /** More channels than this no server has; rows past it are counted and thrown away. */
+    /**
+     * The default number of result rows to keep; further rows are only counted. MySQL allows 256 replication channels.
+     */
     public static final int MAX_ROWS = 256;
 
     public static final Table EMPTY = new Table(List.of(), List.of(), 0);
 
-    /** The index of the first of these columns that there is, in any case; -1 if there is none. */
+    /** Returns the index of the first of these column names that the result has, ignoring case; -1 if it has none. */
     public int column(String... names) {
         for (String name : names) {
             for (int i = 0; i < columns.size(); i++) {
@@ -32,12 +33,12 @@ public record Table(List<String> columns, List<@Nullable Object[]> rows, int row
         }
         return -1;
     }
-    /** A cell of the first row as text; empty if it is null, or if there is no row. */
+    /** Returns a column of the first row as text, or "" if the value is NULL or the result is empty. */
     public String firstText(int column) {
         return rowCount == 0 ? "" : String.valueOf(Objects.requireNonNullElse(rows.getFirst()[column], ""));
     }
 
-    /** The second column by the first, as of an answer to {@code SHOW STATUS}. The names are in lower case. */
+    /** Converts a two-column result, as of {@code SHOW STATUS}, into a map from lower-case name to value. */
     public Map<String, String> valuesByName() {
         Map<String, String> values = new HashMap<>();
         rows.forEach(row -> values.put(String.valueOf(row[0]).toLowerCase(Locale.ROOT), String.valueOf(row[1])));

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs what nobody else handles on the event loops, once in {@link #INTERVAL}, with the number of those kept quiet: some would
- * come again with each attempt to connect. Thread-safe.
+ * Logs uncaught exceptions on the event loops, at most one per {@link #INTERVAL}, with the number of suppressed ones.
+ * Some exceptions would otherwise be logged for every connection attempt. Thread-safe.
  */
 public final class UnhandledErrors implements Handler<Throwable> {
     public static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -18,9 +18,9 @@ public final class UnhandledErrors implements Handler<Throwable> {
 
     private final Moments moments;
     private final AtomicLong nextLineNanos = new AtomicLong();
-    private final AtomicLong quiet = new AtomicLong();
+    private final AtomicLong suppressed = new AtomicLong();
 
-    /** To be given to the node's Vert.x as its exception handler. */
+    /** Creates the exception handler for the node's Vert.x instance. */
     public UnhandledErrors(Moments moments) {
         this.moments = moments;
     }
@@ -30,9 +30,9 @@ public final class UnhandledErrors implements Handler<Throwable> {
         long now = moments.now().nanos();
         long next = nextLineNanos.get();
         if (now >= next && nextLineNanos.compareAndSet(next, now + INTERVAL.toNanos())) {
-            LOG.error("unhandled error on an event loop, {} more before it", quiet.getAndSet(0), error);
+            LOG.error("unhandled error on an event loop, {} more before it", suppressed.getAndSet(0), error);
         } else {
-            quiet.incrementAndGet();
+            suppressed.incrementAndGet();
         }
     }
 }

@@ -25,7 +25,7 @@ final class UnixConnection implements Closeable {
     private final Selector readable;
     private final Selector writable;
 
-    /** Connects. Fails at once, instead of blocking, if the server's queue of new connections is full. */
+    /** Connects to a Unix socket. Fails at once, instead of blocking, if the server's listen queue is full. */
     UnixConnection(UnixDomainSocketAddress address) throws IOException {
         channel = SocketChannel.open(StandardProtocolFamily.UNIX);
         Selector first = null;
@@ -65,7 +65,7 @@ final class UnixConnection implements Closeable {
         return count;
     }
 
-    /** Writes all bytes. */
+    /** Writes the whole buffer to the Unix socket, blocking without a timeout. */
     void write(ByteBuffer source) throws IOException {
         while (source.hasRemaining()) {
             if (channel.write(source) == 0) {

@@ -25,9 +25,9 @@ public final class VerifiedTls implements TlsSocketPlugin {
     static final String TYPE = "freno";
 
     /**
-     * The trust manager for a store's {@code TLS} section.
+     * Returns the trust manager for a store's {@code TLS} section.
      *
-     * @throws IllegalArgumentException naming the file of the authorities, if it cannot be used
+     * @throws IllegalArgumentException naming the CA file, if that file cannot be used
      */
     static TrustManager trust(Tls tls) {
         try {
@@ -55,7 +55,7 @@ public final class VerifiedTls implements TlsSocketPlugin {
         return clientKey == null ? null : new KeyManager[] {clientKey};
     }
 
-    /** Called with the mode verify-full only. */
+    /** Verifies the host name in the server's certificate. The driver calls this only in the mode verify-full. */
     @Override
     public void verify(String host, SSLSession session, long serverThreadId) throws SSLException {
         HostnameVerifier.verify(host, (X509Certificate) session.getPeerCertificates()[0], serverThreadId);

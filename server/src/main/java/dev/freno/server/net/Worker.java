@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread that does one thing after another, and some again and again. Thread-safe. */
+/** A single background thread that runs tasks in order, and can repeat tasks periodically. Thread-safe. */
 public final class Worker implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
@@ -24,7 +24,7 @@ public final class Worker implements Executor {
         this(name, moments, thread(name));
     }
 
-    /** One that works on this thread, and ends it when it is closed. */
+    /** Creates a worker on an existing executor, which is shut down when the worker is closed. */
     public Worker(String name, Moments moments, ScheduledExecutorService thread) {
         this.name = name;
         this.moments = moments;
@@ -38,17 +38,17 @@ public final class Worker implements Executor {
         return thread;
     }
 
-    /** After what was given before; once closed, on the caller's thread. */
+    /** Queues a task behind the earlier tasks. If the worker is closed, runs the task on the caller's thread. */
     @Override
     public void execute(Runnable task) {
         try {
-            thread.execute(() -> guarded(task));
+            thread.execute(() -> runAndLogFailure(task));
         } catch (RejectedExecutionException closed) {
-            guarded(task);
+            runAndLogFailure(task);
         }
     }
 
-    private void guarded(Runnable task) {
+    private void runAndLogFailure(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
@@ -56,16 +56,18 @@ public final class Worker implements Executor {
         }
     }
 
-    /** When that time has passed, unless this is closed by then. */
+    /** Runs a task after a delay, unless the worker is closed by then. */
     public void executeAfter(Duration delay, Runnable task) {
         try {
-            var _ = thread.schedule(() -> guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(() -> runAndLogFailure(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
             LOG.debug("{} is closed: leaving out a task", name);
         }
     }
 
-    /** Takes a step now and then again and again until this is closed, at an interval from begin to begin. */
+    /**
+     * Runs a task now, and then periodically until the worker is closed. The interval is measured from start to start.
+     */
     public void repeat(Supplier<Duration> interval, Runnable step) {
         Outage outage = new Outage();
         Runnable series = new Runnable() {
@@ -76,8 +78,8 @@ public final class Worker implements Executor {
                     step.run();
                     outage.ends();
                 } catch (RuntimeException | Error e) {
-                    // A bug, or a moment without memory, must not end the steps: the lease would never be stood for
-                    // again.
+                    // A bug or an OutOfMemoryError must not end a periodic task, or the node might never compete for
+                    // the lease again.
                     if (outage.begins() && !thread.isShutdown()) {
                         LOG.error("a step of {} failed, the next one comes in its time", name, e);
                     }
@@ -89,17 +91,20 @@ public final class Worker implements Executor {
         executeAfter(Duration.ZERO, series);
     }
 
-    /** The same with one interval, which also passes before the first step. */
+    /** Runs a task periodically at a fixed interval, the first time after one interval. */
     public void repeatAfter(Duration interval, Runnable step) {
         executeAfter(interval, () -> repeat(() -> interval, step));
     }
 
-    /** How many tasks wait. */
+    /** Returns the number of queued tasks, including scheduled tasks that are not due yet. */
     public int waiting() {
         return thread instanceof ThreadPoolExecutor pool ? pool.getQueue().size() : 0;
     }
 
-    /** Takes no more steps. What was given before is done, and waited for within the limit; returns whether that was enough. */
+    /**
+     * Cancels delayed and periodic tasks, and waits up to the limit for queued tasks. Returns true if they have
+     * finished.
+     */
     public boolean close(Duration limit) {
         thread.shutdown();
         try {

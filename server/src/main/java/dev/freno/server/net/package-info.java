@@ -1,6 +1,12 @@
 /**
- * How freno asks others: an HTTP fetch and a MySQL connection that end in time and are bounded in size, names and addresses, how
- * soon to connect again, how to log a failure once, and a thread for what is done again and again. Nothing here knows stores or rules.
+ * The building blocks for outgoing connections: HTTP requests and SQL connections with limits on time and size, name
+ * resolution, reconnect back-off, rate-limited logging, JSON, and background threads. This package does not depend on
+ * stores or rules.
+ *
+ * <p>For example, {@link dev.freno.server.net.MySqlLogin} connects over a {@link dev.freno.server.net.BoundedSocket}
+ * with a time limit of one second. If the server then sends its response one byte at a time, the query still fails
+ * after one second. {@link dev.freno.server.net.MySqlFailure} classifies the error as a timeout, and selects the
+ * {@link dev.freno.server.net.Retry} policy for reconnecting.
  */
 @NullMarked
 package dev.freno.server.net;

@@ -13,7 +13,7 @@ class EntryTest {
     private static final Entry ENTRY = new Entry(
             "mjx2-7",
             Instant.ofEpochMilli(1_767_337_200_000L),
-            Entry.Kind.HAND,
+            Event.Kind.HAND,
             Topic.RULES,
             "archiver is throttled.",
             "n1:10008",

@@ -161,7 +161,7 @@ final class Journal implements AutoCloseable {
             long at = now.epochMillis();
             String id = idPrefix + section.name + "-" + at;
             String text = more + " more events of this kind happened within " + WINDOW.toSeconds() + " s.";
-            add(section, new Entry(id, at, Entry.Kind.FAILING, section.topic, text, node));
+            add(section, new Entry(id, at, Event.Kind.FAILING, section.topic, text, node));
         }
     }
 

@@ -235,7 +235,7 @@ final class Webhook implements AutoCloseable {
     /** Those are no events of the node, whose numbers begin with 1. */
     private void reportOfGroup(String text, Moment at) {
         String id = Long.toString(at.epochMillis(), Character.MAX_RADIX) + "-0";
-        outbox.add(new Entry(id, at.epochMillis(), Entry.Kind.GROUP, Topic.GROUP, text, parts.node()), "");
+        outbox.add(new Entry(id, at.epochMillis(), Event.Kind.GROUP, Topic.GROUP, text, parts.node()), "");
     }
 
     /** Reports an event unless the leader does. */

@@ -255,7 +255,7 @@ class JournalTest {
                             new Entry(
                                     "gjdgxs-1",
                                     Instant.ofEpochSecond(1_000_000),
-                                    Entry.Kind.HAND,
+                                    Event.Kind.HAND,
                                     Topic.RULES,
                                     "archiver is throttled.",
                                     "n1:1",
@@ -268,7 +268,7 @@ class JournalTest {
                             new Entry(
                                     "gjdgxs-2",
                                     Instant.ofEpochSecond(999_999),
-                                    Entry.Kind.BEHIND,
+                                    Event.Kind.BEHIND,
                                     Topic.STORES,
                                     "main1 refuses writes.",
                                     "n1:1",

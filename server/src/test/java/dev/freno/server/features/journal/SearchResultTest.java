@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.freno.server.events.Entry;
-import dev.freno.server.events.Entry.Kind;
+import dev.freno.server.events.Event.Kind;
 import dev.freno.server.events.Event.Topic;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

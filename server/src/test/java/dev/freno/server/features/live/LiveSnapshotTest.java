@@ -3,7 +3,7 @@ package dev.freno.server.features.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.server.events.Entry;
-import dev.freno.server.events.Entry.Kind;
+import dev.freno.server.events.Event.Kind;
 import dev.freno.server.events.Event.Topic;
 import dev.freno.server.net.JsonWriter;
 import java.time.Instant;

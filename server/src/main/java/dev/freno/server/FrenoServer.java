@@ -69,7 +69,7 @@ public final class FrenoServer implements AutoCloseable {
      */
     private static final Duration LISTEN_LIMIT = Duration.ofSeconds(60);
 
-    private final StopOrder toStop = new StopOrder();
+    private final ShutdownSequence toStop = new ShutdownSequence();
     private int port;
     private Supplier<Rules> rules = () -> Rules.NONE;
     private @Nullable Function<ConfigReload.Files, ConfigReload> reload;
@@ -296,7 +296,7 @@ public final class FrenoServer implements AutoCloseable {
         };
     }
 
-    static Vertx createVertx(int loops, Moments moments, StopOrder toStop) {
+    static Vertx createVertx(int loops, Moments moments, ShutdownSequence toStop) {
         // Raft uses the JVM's DNS resolver, and Vert.x has its own. Both must read the same hosts file.
         String hostsFile = System.getProperty("jdk.net.hosts.file");
         VertxOptions options = new VertxOptions()

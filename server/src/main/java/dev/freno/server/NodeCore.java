@@ -63,7 +63,7 @@ record NodeCore(
             Moments moments) {}
 
     /** Creates and connects the components that answer checks. No store is running yet. */
-    static NodeCore assemble(Setting node, StopOrder toStop) {
+    static NodeCore assemble(Setting node, ShutdownSequence toStop) {
         Moments moments = node.moments();
         Stores stores = new Stores(StoreKinds.types(), List.of());
         Checker checker = new Checker(stores, node.group(), moments, RANDOM);

@@ -25,7 +25,7 @@ import java.util.Objects;
 public final class PrivateNode implements AutoCloseable {
     private static final Duration STANDBY = Duration.ofSeconds(1);
 
-    private final StopOrder toStop = new StopOrder();
+    private final ShutdownSequence toStop = new ShutdownSequence();
     private final NodeCore core;
     private final LocalChecks checks;
 

@@ -65,7 +65,7 @@ final class ClientCertificate extends X509ExtendedKeyManager {
             PublicKey publicKey = chain.getFirst().getPublicKey();
             PrivateKey key = KeyFactory.getInstance(publicKey.getAlgorithm())
                     .generatePrivate(readKey(keyFile, publicKey, passphrase));
-            if (!PemFiles.belongTogether(publicKey, key)) {
+            if (!PemFiles.isKeyPair(publicKey, key)) {
                 throw new IOException("the key in " + keyFile + " does not belong to the certificate " + certificate);
             }
             return new ClientCertificate(key, chain);

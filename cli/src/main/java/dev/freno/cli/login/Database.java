@@ -112,7 +112,8 @@ public record Database(DatabaseUrl url) implements ServerLogins {
         DatabaseUrl byTcp = url.forServer(url.server()).withRoute(DatabaseUrl.Route.TCP);
         if (!byTcp.isTlsOptional()) {
             Tls.Mode mode = byTcp.tlsMode();
-            return new Tls(mode, mode.looksAtCertificates() ? TlsFiles.of(byTcp).authorities() : null);
+            return new Tls(
+                    mode, mode.verifiesCertificates() ? TlsFiles.of(byTcp).authorities() : null);
         }
         try {
             open(url.kind() == Kind.MYSQL ? byTcp.with("sslMode", "trust") : byTcp.with("sslmode", "require"))

@@ -78,7 +78,7 @@ final class TlsFiles {
         }
         options.setProperty(
                 Setting.CHECK.driverOption(),
-                !url.tlsMode().looksAtCertificates() ? "none" : isMySql ? "mariadb" : "strict");
+                !url.tlsMode().verifiesCertificates() ? "none" : isMySql ? "mariadb" : "strict");
         if (!isMySql && !Files.exists(Path.of(url.setting("sslcert")))) {
             options.remove(Setting.CERTIFICATE.driverOption()); // libpq logs in without a certificate then
         }
@@ -139,13 +139,13 @@ final class TlsFiles {
             throw new IOException(unusable.getMessage(), unusable);
         }
         if (get(Setting.CHECK).equals("mariadb")) {
-            return new MariaDbX509EphemeralTrustingManager(PemFiles.trustOfTheJvm());
+            return new MariaDbX509EphemeralTrustingManager(PemFiles.defaultTrustManager());
         }
         if (!get(Setting.AUTHORITIES).equals(SYSTEM_AUTHORITIES)) {
             throw new IOException("the server's certificate cannot be checked without ~/.postgresql/root.crt."
                     + " Name the authority's file with sslrootcert=FILE, or use sslrootcert=system");
         }
-        return PemFiles.trustOfTheJvm();
+        return PemFiles.defaultTrustManager();
     }
 
     private static X509TrustManager trust(KeyStore authorities) throws GeneralSecurityException {

@@ -48,7 +48,7 @@ public record Caller(@Nullable String name, AccessLevel level, Set<String> apps,
     /**
      * Returns true if the caller may send checks and commands for an app. The app {@code a} also covers {@code a:b}.
      */
-    public boolean speaksFor(String app) {
+    public boolean mayUseAppName(String app) {
         if (apps.isEmpty()) {
             return true;
         }

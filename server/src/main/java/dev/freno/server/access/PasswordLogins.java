@@ -40,7 +40,7 @@ final class PasswordLogins implements AutoCloseable {
     private static final int KEY_BYTES = 32;
 
     private final SecretKeySpec key;
-    private final WrongTries tries;
+    private final FailedLoginLimiter tries;
 
     /** The HMAC of each user's last verified password, by user name. */
     private final Map<String, String> verifiedByUser = new ConcurrentHashMap<>();
@@ -69,14 +69,14 @@ final class PasswordLogins implements AutoCloseable {
         byte[] random = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(random);
         this.key = new SecretKeySpec(random, MAC);
-        this.tries = new WrongTries(ticker);
+        this.tries = new FailedLoginLimiter(ticker);
         this.verifications = newExpiringCache(ticker);
     }
 
     private static <V> Cache<String, V> newExpiringCache(Ticker ticker) {
         return Caffeine.newBuilder()
                 .maximumSize(MAX_REMEMBERED)
-                .expireAfterWrite(WrongTries.WINDOW)
+                .expireAfterWrite(FailedLoginLimiter.WINDOW)
                 .ticker(ticker)
                 .executor(Runnable::run)
                 .build();
@@ -157,7 +157,7 @@ final class PasswordLogins implements AutoCloseable {
      * user name has had too many failures from all addresses, a much smaller quota applies to that name. The quota
      * never drops to zero, so an attacker at another address cannot lock a user out.
      */
-    static final class WrongTries {
+    static final class FailedLoginLimiter {
         static final Duration WINDOW = Duration.ofMinutes(10);
         static final int PER_ADDRESS = 20;
         static final int PER_NAME = 100;
@@ -169,7 +169,7 @@ final class PasswordLogins implements AutoCloseable {
         private final Cache<String, AtomicInteger> addresses;
         private final Cache<String, AtomicInteger> names;
 
-        WrongTries(Ticker ticker) {
+        FailedLoginLimiter(Ticker ticker) {
             this.addresses = newExpiringCache(ticker);
             this.names = newExpiringCache(ticker);
         }

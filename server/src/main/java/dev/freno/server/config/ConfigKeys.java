@@ -325,7 +325,7 @@ public final class ConfigKeys {
     }
 
     /** Returns true if a key can be set only on a cluster, and is not inherited from the defaults for all clusters. */
-    boolean isOfClustersAlone(String key) {
+    boolean isClusterOnlyKey(String key) {
         return clusterOnlyKeys.contains(key);
     }
 

@@ -191,7 +191,7 @@ public sealed interface GroupSettings {
          * Returns true if the raft port should listen only on loopback, whatever {@code RaftBind} is: the node is the
          * only member, the port has neither TLS nor a secret, and {@code RaftInsecure} is not set.
          */
-        public boolean staysLocal() {
+        public boolean listensOnLoopbackOnly() {
             return nodes.size() == 1 && tls == null && secrets.isEmpty() && !insecure;
         }
     }

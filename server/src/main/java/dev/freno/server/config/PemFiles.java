@@ -68,7 +68,7 @@ public final class PemFiles {
         List<Certificate> chain = certificates(certificate);
         PrivateKey privateKey = privateKey(key);
         try {
-            if (!belongTogether(chain.getFirst().getPublicKey(), privateKey)) {
+            if (!isKeyPair(chain.getFirst().getPublicKey(), privateKey)) {
                 throw new PemException(
                         "the key in " + key + " does not belong to the first certificate in " + certificate);
             }
@@ -107,7 +107,7 @@ public final class PemFiles {
     }
 
     /** Creates a trust manager that accepts certificates signed by the JVM's default CAs. */
-    public static X509ExtendedTrustManager trustOfTheJvm() {
+    public static X509ExtendedTrustManager defaultTrustManager() {
         try {
             return trust((KeyStore) null);
         } catch (GeneralSecurityException broken) {
@@ -180,7 +180,7 @@ public final class PemFiles {
     }
 
     /** Returns true if the public key and the private key form a key pair. */
-    public static boolean belongTogether(PublicKey publicKey, PrivateKey privateKey) throws GeneralSecurityException {
+    public static boolean isKeyPair(PublicKey publicKey, PrivateKey privateKey) throws GeneralSecurityException {
         String algorithm = SIGNATURES.get(publicKey.getAlgorithm());
         if (algorithm == null || !publicKey.getAlgorithm().equals(privateKey.getAlgorithm())) {
             return false;

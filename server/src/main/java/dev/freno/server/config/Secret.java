@@ -8,7 +8,7 @@ public record Secret(String reveal) {
      * Returns true if the secret is printable ASCII, and so valid in an HTTP header. The HTTP library quotes an invalid
      * header in its error message, which would leak the secret.
      */
-    public boolean fitsHeader() {
+    public boolean isValidHeaderValue() {
         return reveal.chars().allMatch(c -> c >= ' ' && c <= '~');
     }
 

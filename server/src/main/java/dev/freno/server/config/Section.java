@@ -107,7 +107,7 @@ public final class Section {
         if (!own.isEmpty()) {
             return own.getFirst();
         }
-        return parent == null || context.keys().isOfClustersAlone(key) ? null : parent.find(key);
+        return parent == null || context.keys().isClusterOnlyKey(key) ? null : parent.find(key);
     }
 
     /**
@@ -144,8 +144,8 @@ public final class Section {
     }
 
     /** Returns the section that sets a key: this section or the nearest ancestor; null if the key is absent. */
-    @Nullable Section giver(String key) {
-        return has(key) ? this : parent == null ? null : parent.giver(key);
+    @Nullable Section findDefiningSection(String key) {
+        return has(key) ? this : parent == null ? null : parent.findDefiningSection(key);
     }
 
     /** Creates an empty section at {@code key.name} that inherits all its values from this section. */

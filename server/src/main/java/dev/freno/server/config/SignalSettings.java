@@ -35,7 +35,7 @@ public record SignalSettings(
         }
         URI url = given.required("URL", "required", Urls.NOWHERE, Urls::url);
         Secret token = given.secret("Token");
-        if (!token.fitsHeader()) {
+        if (!token.isValidHeaderValue()) {
             given.problem("Token", "has characters that no header can have");
         }
         if (!isPrometheus) {

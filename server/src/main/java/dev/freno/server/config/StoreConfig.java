@@ -46,7 +46,7 @@ public record StoreConfig(
     }
 
     /** Returns the metrics that are probed on the store's database servers. These precede the HTTP metrics. */
-    public List<MetricSpec> ofServers() {
+    public List<MetricSpec> databaseMetrics() {
         return spec.metrics().subList(0, spec.metrics().size() - signals.size());
     }
 

@@ -289,10 +289,14 @@ final class StoreReader {
                     && defaults.measure().fillsUp()) {
                 metric.problem("ThrottleThreshold", "is a duration, but " + name + " is not measured in seconds");
             }
-            Section giver = metric.giver("ThrottleThreshold");
-            if (defaults.equals(SIGNAL) && giver != null && giver != metric && !metric.flag("Watch")) {
+            Section definingSection = metric.findDefiningSection("ThrottleThreshold");
+            if (defaults.equals(SIGNAL)
+                    && definingSection != null
+                    && definingSection != metric
+                    && !metric.flag("Watch")) {
                 metric.warning("refuses writes above " + metric.number("ThrottleThreshold")
-                        + ", the ThrottleThreshold of " + giver.place().path()
+                        + ", the ThrottleThreshold of "
+                        + definingSection.place().path()
                         + ", which is usually meant for the lag: give this metric a ThrottleThreshold of its own");
             }
             if (defaults.warning() != null) {
@@ -378,12 +382,12 @@ final class StoreReader {
      * next to {@code "MetricQuery": "busy"}, because a store's threshold is usually seconds of lag.
      */
     private static boolean hasThreshold(Section metric, KindMetric defaults, boolean isFirst) {
-        Section giver = metric.giver("ThrottleThreshold");
-        if (giver == null || giver == metric) {
-            return giver != null;
+        Section definingSection = metric.findDefiningSection("ThrottleThreshold");
+        if (definingSection == null || definingSection == metric) {
+            return definingSection != null;
         }
         return defaults.counts() == KindMetric.Counts.WITH_THRESHOLD
-                ? giver.text("MetricQuery").strip().equalsIgnoreCase("busy")
+                ? definingSection.text("MetricQuery").strip().equalsIgnoreCase("busy")
                 : isFirst;
     }
 

@@ -33,7 +33,7 @@ public record Tls(Mode mode, @Nullable Path ca, int caVersion) {
         /** Encrypts, and verifies both the certificate's CA and its host name. */
         VERIFY_FULL;
 
-        public boolean looksAtCertificates() {
+        public boolean verifiesCertificates() {
             return this == VERIFY_CA || this == VERIFY_FULL;
         }
     }
@@ -44,7 +44,7 @@ public record Tls(Mode mode, @Nullable Path ca, int caVersion) {
 
     /** Returns the CA file if the TLS mode verifies certificates; otherwise null. */
     public @Nullable Path authorities() {
-        return mode.looksAtCertificates() ? ca : null;
+        return mode.verifiesCertificates() ? ca : null;
     }
 
     /** Reads a {@code TLS} section. If the section is absent or empty, connections are unencrypted. */
@@ -60,13 +60,13 @@ public record Tls(Mode mode, @Nullable Path ca, int caVersion) {
         if (ca == null) {
             return new Tls(mode, null);
         }
-        if (!mode.looksAtCertificates()) {
+        if (!mode.verifiesCertificates()) {
             tls.ignored("CA", "not used: only the modes verify-ca and verify-full look at certificates");
         }
         try {
             return new Tls(mode, ca, Arrays.hashCode(Files.readAllBytes(ca)));
         } catch (IOException unreadable) {
-            if (mode.looksAtCertificates()) {
+            if (mode.verifiesCertificates()) {
                 tls.problem("CA", "'" + ca + "' is not a readable file");
             }
             return new Tls(mode, ca);

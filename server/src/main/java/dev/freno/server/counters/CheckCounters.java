@@ -154,7 +154,7 @@ public final class CheckCounters {
 
     /** Receives the number of new checks for each app, store and reason. */
     @FunctionalInterface
-    public interface CheckTaker {
+    public interface CheckCountConsumer {
         /** Receives the number of new checks of one app. The store is null for all stores that are not configured. */
         void take(String app, @Nullable StoreKey store, Reason reason, long checks);
     }
@@ -251,9 +251,9 @@ public final class CheckCounters {
      * Creates a reader that, at each call, reports the checks counted since its previous call or its creation. Readers
      * add no cost to counting, and a call takes at most a millisecond. Each reader is confined to one thread.
      */
-    public Consumer<CheckTaker> reader() {
+    public Consumer<CheckCountConsumer> reader() {
         Map<Tally, long[]> read = new HashMap<>();
-        Consumer<CheckTaker> reader = taker -> {
+        Consumer<CheckCountConsumer> reader = taker -> {
             Map<Pair, Tally> present = tallies();
             read.keySet().retainAll(Set.copyOf(present.values()));
             present.forEach((pair, tally) -> {

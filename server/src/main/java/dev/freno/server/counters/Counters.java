@@ -53,7 +53,7 @@ public final class Counters implements AutoCloseable {
     /** Starts the periodic tasks: health checks, leader sampling and eviction of idle apps. Call this method once. */
     public void start() {
         worker.repeatAfter(HealthMonitor.INTERVAL, () -> health.tick(moments.now()));
-        worker.repeatAfter(LEADER_TICK, () -> lookForLeader(moments.now()));
+        worker.repeatAfter(LEADER_TICK, () -> sampleLeader(moments.now()));
         worker.repeatAfter(
                 CheckCounters.REVIEW, () -> checks.review(moments.now().nanos()));
     }
@@ -62,7 +62,7 @@ public final class Counters implements AutoCloseable {
      * Adds the time since the previous call to the leaderless time, if no leader is known now. Call from one thread
      * only.
      */
-    void lookForLeader(Moment now) {
+    void sampleLeader(Moment now) {
         if (group.status().leader() == null) {
             withoutLeaderNanos.add(now.nanos() - lookedForLeaderNanos);
         }

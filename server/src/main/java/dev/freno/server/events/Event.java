@@ -75,13 +75,13 @@ public sealed interface Event {
 
     default Topic topic() {
         return switch (this) {
-            case OfStore _ -> Topic.STORES;
-            case OfHost _ -> Topic.HOSTS;
-            case OfHostSource _ -> Topic.HOST_SOURCES;
-            case OfRule _ -> Topic.RULES;
-            case OfConfiguration _ -> Topic.CONFIGURATION;
-            case OfAccess _ -> Topic.ACCESS;
-            case OfGroup _ -> Topic.GROUP;
+            case StoreEvent _ -> Topic.STORES;
+            case HostEvent _ -> Topic.HOSTS;
+            case HostDiscoveryEvent _ -> Topic.HOST_SOURCES;
+            case RuleEvent _ -> Topic.RULES;
+            case ConfigurationEvent _ -> Topic.CONFIGURATION;
+            case AccessEvent _ -> Topic.ACCESS;
+            case GroupEvent _ -> Topic.GROUP;
         };
     }
 
@@ -93,9 +93,9 @@ public sealed interface Event {
             case StoreRefuses _, HostFails _, HostCheckFails _, HostAbandoned _, HostSourceFails _ -> Kind.FAILING;
             case StoreTakes _, HostIsBack _, HostSourceIsBack _ -> Kind.OK;
             case StoreDormant _, StoreAwake _, HostCheckChanged _, HostsChanged _ -> Kind.HOSTS;
-            case OfRule _, LoginRefused _, RequestRefused _ -> Kind.HAND;
-            case OfConfiguration _, AccessChanged _ -> Kind.CONFIG;
-            case OfGroup _ -> Kind.GROUP;
+            case RuleEvent _, LoginRefused _, RequestRefused _ -> Kind.HAND;
+            case ConfigurationEvent _, AccessChanged _ -> Kind.CONFIG;
+            case GroupEvent _ -> Kind.GROUP;
         };
     }
 
@@ -107,7 +107,13 @@ public sealed interface Event {
             case MemberAnswers it when !it.answers() -> Level.WARN;
             case StoreRefuses _, SilentWriter _, HostFails _, HostCheckFails _, HostSourceFails _ -> Level.WARN;
             case LoginRefused _, RequestRefused _ -> Level.WARN;
-            case OfStore _, OfHost _, OfHostSource _, OfRule _, OfConfiguration _, OfAccess _, OfGroup _ -> Level.INFO;
+            case StoreEvent _,
+                    HostEvent _,
+                    HostDiscoveryEvent _,
+                    RuleEvent _,
+                    ConfigurationEvent _,
+                    AccessEvent _,
+                    GroupEvent _ -> Level.INFO;
         };
     }
 
@@ -139,7 +145,7 @@ public sealed interface Event {
     }
 
     /** An event about a store as a whole, such as the store beginning to refuse writes. */
-    sealed interface OfStore extends Event {}
+    sealed interface StoreEvent extends Event {}
 
     /**
      * A store has begun to refuse writes.
@@ -148,7 +154,7 @@ public sealed interface Event {
      * @param unit the unit of the finding's value; null for a plain number
      */
     record StoreRefuses(
-            StoreKey store, Finding cause, @Nullable String unit) implements OfStore {
+            StoreKey store, Finding cause, @Nullable String unit) implements StoreEvent {
         @Override
         public String text() {
             return store + " refuses writes: " + EventText.cause(cause, unit);
@@ -161,7 +167,7 @@ public sealed interface Event {
     }
 
     /** A store accepts writes again, or for the first time. */
-    record StoreTakes(StoreKey store, Duration refusedFor) implements OfStore {
+    record StoreTakes(StoreKey store, Duration refusedFor) implements StoreEvent {
         @Override
         public String text() {
             return store + " takes writes after " + EventText.time(refusedFor);
@@ -169,7 +175,7 @@ public sealed interface Event {
     }
 
     /** A store has become dormant: no client checks it, so its hosts are probed only at a longer interval. */
-    record StoreDormant(StoreKey store, Duration interval) implements OfStore {
+    record StoreDormant(StoreKey store, Duration interval) implements StoreEvent {
         @Override
         public String text() {
             return store + ": no client asks about it, so its hosts are asked only every " + EventText.time(interval);
@@ -177,7 +183,7 @@ public sealed interface Event {
     }
 
     /** A client has checked a dormant store, so its hosts are probed at the normal interval again. */
-    record StoreAwake(StoreKey store, Duration interval) implements OfStore {
+    record StoreAwake(StoreKey store, Duration interval) implements StoreEvent {
         @Override
         public String text() {
             return store + ": a client asks about it, so its hosts are asked every " + EventText.time(interval);
@@ -192,7 +198,7 @@ public sealed interface Event {
      * @param silentFor the time for which none of these apps has sent a check
      */
     record SilentWriter(StoreKey store, String account, List<String> apps, double share, Duration silentFor)
-            implements OfStore {
+            implements StoreEvent {
         @Override
         public String text() {
             return store + ": " + EventText.silentWriter(account, apps, share, silentFor);
@@ -200,14 +206,15 @@ public sealed interface Event {
     }
 
     /** An event about a single host of a store. */
-    sealed interface OfHost extends Event {}
+    sealed interface HostEvent extends Event {}
 
     /**
      * The probes of a host have begun to fail, or the host refuses the login for a new reason.
      *
      * @param why the reason for operators, whose text may name database accounts
      */
-    record HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, Note why) implements OfHost {
+    record HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, Note why)
+            implements HostEvent {
         /** Creates a host failure event whose reason is free text, without a known {@link Cause}. */
         public HostFails(StoreKey store, InstanceKey host, String metric, FailureKind failure, String detail) {
             this(store, host, metric, failure, Note.of(detail));
@@ -237,7 +244,7 @@ public sealed interface Event {
     }
 
     /** The probes of a failing host succeed again. */
-    record HostIsBack(StoreKey store, InstanceKey host, String metric, Duration failedFor) implements OfHost {
+    record HostIsBack(StoreKey store, InstanceKey host, String metric, Duration failedFor) implements HostEvent {
         @Override
         public String text() {
             return store + ": " + host + " has a" + EventText.value(metric) + " again after "
@@ -246,7 +253,7 @@ public sealed interface Event {
     }
 
     /** A host's HTTP health check has a new result, which includes the host in its store's metrics or excludes it. */
-    record HostCheckChanged(StoreKey store, InstanceKey host, boolean counts, String detail) implements OfHost {
+    record HostCheckChanged(StoreKey store, InstanceKey host, boolean counts, String detail) implements HostEvent {
         @Override
         public String text() {
             return store + ": " + host + (counts ? " counts" : " does not count") + ": its HTTP check " + detail;
@@ -254,7 +261,7 @@ public sealed interface Event {
     }
 
     /** A host's HTTP health check cannot be completed, so the host stays included in its store's metrics. */
-    record HostCheckFails(StoreKey store, InstanceKey host, String detail) implements OfHost {
+    record HostCheckFails(StoreKey store, InstanceKey host, String detail) implements HostEvent {
         @Override
         public String text() {
             return store + ": " + host + " counts, though its HTTP check fails: " + detail;
@@ -265,7 +272,7 @@ public sealed interface Event {
      * A consumer of a primary's changes, such as a replication slot, is treated as abandoned, and no longer blocks
      * writes.
      */
-    record HostAbandoned(StoreKey store, InstanceKey host, String detail) implements OfHost {
+    record HostAbandoned(StoreKey store, InstanceKey host, String detail) implements HostEvent {
         @Override
         public String text() {
             return store + ": " + host + " " + detail + ". It does not count";
@@ -273,7 +280,7 @@ public sealed interface Event {
     }
 
     /** An event about the host discovery of a store. */
-    sealed interface OfHostSource extends Event {}
+    sealed interface HostDiscoveryEvent extends Event {}
 
     /**
      * A store's list of hosts has changed.
@@ -284,7 +291,7 @@ public sealed interface Event {
      *     none
      */
     record HostsChanged(StoreKey store, int hosts, List<InstanceKey> joined, List<InstanceKey> left, String kept)
-            implements OfHostSource {
+            implements HostDiscoveryEvent {
         @Override
         public String text() {
             return store + " has " + EventText.counted(hosts, "host") + EventText.named(", joined: ", joined)
@@ -297,7 +304,7 @@ public sealed interface Event {
      *
      * @param kept the number of previously discovered hosts, which stay in use
      */
-    record HostSourceFails(StoreKey store, String source, String why, int kept) implements OfHostSource {
+    record HostSourceFails(StoreKey store, String source, String why, int kept) implements HostDiscoveryEvent {
         @Override
         public String text() {
             return store + ": cannot get hosts from " + source + ": " + why + "; "
@@ -306,7 +313,7 @@ public sealed interface Event {
     }
 
     /** The host discovery of a store works again after a failure. */
-    record HostSourceIsBack(StoreKey store, String source) implements OfHostSource {
+    record HostSourceIsBack(StoreKey store, String source) implements HostDiscoveryEvent {
         @Override
         public String text() {
             return store + ": " + source + " names hosts again";
@@ -314,13 +321,13 @@ public sealed interface Event {
     }
 
     /** An event about a rule: a throttle, an exemption or a skipped host. */
-    sealed interface OfRule extends Event {}
+    sealed interface RuleEvent extends Event {}
 
     /**
      * A client has sent a command to change a rule, and has received a response. The event is published once per group:
      * by the leader, or by the node that received the command if no leader responded.
      */
-    record RuleCommanded(RuleCommand command, Sender sender, Outcome outcome) implements OfRule {
+    record RuleCommanded(RuleCommand command, Sender sender, Outcome outcome) implements RuleEvent {
         @Override
         public String text() {
             return EventText.outcome(outcome) + EventText.of(command) + EventText.by(command.origin());
@@ -334,7 +341,7 @@ public sealed interface Event {
     }
 
     /** A rule has expired. Only the leader publishes this event. */
-    record RuleExpired(Rule rule) implements OfRule {
+    record RuleExpired(Rule rule) implements RuleEvent {
         @Override
         public String text() {
             return EventText.over(rule);
@@ -342,13 +349,13 @@ public sealed interface Event {
     }
 
     /** An event about reloading the node's configuration. */
-    sealed interface OfConfiguration extends Event {}
+    sealed interface ConfigurationEvent extends Event {}
 
     /**
      * The configuration was reloaded and applied. Lists the added, changed and removed stores, and counts the others.
      */
     record ConfigurationReloaded(List<StoreKey> added, List<StoreKey> changed, List<StoreKey> removed, int unchanged)
-            implements OfConfiguration {
+            implements ConfigurationEvent {
         @Override
         public String text() {
             return "the configuration is reloaded" + EventText.named(", stores added: ", added)
@@ -358,7 +365,7 @@ public sealed interface Event {
     }
 
     /** A reloaded configuration was rejected, and the old one stays in force. The log lists the errors. */
-    record ConfigurationRefused(int errors) implements OfConfiguration {
+    record ConfigurationRefused(int errors) implements ConfigurationEvent {
         @Override
         public String text() {
             return "the configuration is refused, and the old one stays in force; errors: " + errors;
@@ -366,14 +373,14 @@ public sealed interface Event {
     }
 
     /** An event about logins and permissions. */
-    sealed interface OfAccess extends Event {}
+    sealed interface AccessEvent extends Event {}
 
     /**
      * A login has failed because of an invalid user name, password, token or certificate.
      *
      * @param why the reason, which never shows any credential except the name
      */
-    record LoginRefused(Sender sender, String why) implements OfAccess {
+    record LoginRefused(Sender sender, String why) implements AccessEvent {
         @Override
         public String text() {
             return "a login" + EventText.by(sender) + " is refused: " + why;
@@ -386,7 +393,7 @@ public sealed interface Event {
      * @param request the HTTP method and target, as sent
      * @param why the reason that the sender received
      */
-    record RequestRefused(Sender sender, String request, String why) implements OfAccess {
+    record RequestRefused(Sender sender, String request, String why) implements AccessEvent {
         @Override
         public String text() {
             return request + EventText.by(sender) + " is refused: " + why;
@@ -397,7 +404,7 @@ public sealed interface Event {
      * Logins were added or removed, or their credentials or permissions have changed. Anonymous access is listed under
      * the name {@code everybody}.
      */
-    record AccessChanged(List<String> added, List<String> changed, List<String> removed) implements OfAccess {
+    record AccessChanged(List<String> added, List<String> changed, List<String> removed) implements AccessEvent {
         @Override
         public String text() {
             return "logins have changed" + EventText.named(", added: ", added) + EventText.named(", changed: ", changed)
@@ -406,10 +413,10 @@ public sealed interface Event {
     }
 
     /** An event about the group of freno nodes: its leadership or its members. */
-    sealed interface OfGroup extends Event {}
+    sealed interface GroupEvent extends Event {}
 
     /** This node has become the leader of its group, or has lost the leadership. */
-    record LeadershipChanged(boolean leads) implements OfGroup {
+    record LeadershipChanged(boolean leads) implements GroupEvent {
         @Override
         public String text() {
             return leads ? "this node leads" : "this node no longer leads";
@@ -422,7 +429,7 @@ public sealed interface Event {
     }
 
     /** A group member has stopped responding to the leader, or responds again. Only the leader publishes this event. */
-    record MemberAnswers(String member, boolean answers) implements OfGroup {
+    record MemberAnswers(String member, boolean answers) implements GroupEvent {
         @Override
         public String text() {
             return member
@@ -435,7 +442,7 @@ public sealed interface Event {
     /**
      * Members, identified by address, were added to the group or removed from it. Only the leader publishes this event.
      */
-    record MembersChanged(List<String> added, List<String> removed, List<String> members) implements OfGroup {
+    record MembersChanged(List<String> added, List<String> removed, List<String> members) implements GroupEvent {
         @Override
         public String text() {
             return "the group has " + EventText.counted(members.size(), "member") + EventText.named(", added: ", added)

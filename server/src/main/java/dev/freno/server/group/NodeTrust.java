@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeTrust extends ConnectionTrust {
     private final Path own;
-    private final X509ExtendedTrustManager known = PemFiles.trustOfTheJvm();
+    private final X509ExtendedTrustManager known = PemFiles.defaultTrustManager();
     private volatile @Nullable X509ExtendedTrustManager newest;
 
     NodeTrust(Path own) {

@@ -159,12 +159,12 @@ public record MySqlFailure(FailureKind kind, Note why, Retry retry) {
      * Returns true if the server lacks the syntax or an object that a statement uses, so that a fallback query may
      * work.
      */
-    public static boolean isNotKnown(SQLException error) {
+    public static boolean isUnsupportedStatement(SQLException error) {
         return UNSUPPORTED_ERRORS.contains(error.getErrorCode());
     }
 
     /** Returns true if the error reports an unknown column, or a column that the account may not read. */
-    public static boolean isAboutAColumn(SQLException error) {
+    public static boolean isColumnError(SQLException error) {
         return error.getErrorCode() == UNKNOWN_COLUMN || error.getErrorCode() == COLUMN_DENIED;
     }
 

@@ -106,7 +106,7 @@ public final class MySqlLogin {
      * @throws IOException if the host cannot be reached
      * @throws SQLException if the host was reached, but the login failed
      */
-    public MySqlConnection connectSilently(InstanceKey host) throws IOException, SQLException {
+    public MySqlConnection connectWithoutStatements(InstanceKey host) throws IOException, SQLException {
         return connect(host, true);
     }
 

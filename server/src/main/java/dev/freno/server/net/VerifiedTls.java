@@ -31,9 +31,9 @@ public final class VerifiedTls implements TlsSocketPlugin {
      */
     static TrustManager trust(Tls tls) {
         try {
-            return !tls.mode().looksAtCertificates()
+            return !tls.mode().verifiesCertificates()
                     ? new MariaDbX509TrustingManager()
-                    : tls.ca() == null ? PemFiles.trustOfTheJvm() : PemFiles.trust(tls.ca());
+                    : tls.ca() == null ? PemFiles.defaultTrustManager() : PemFiles.trust(tls.ca());
         } catch (PemException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -52,7 +52,7 @@ final class ProxySqlAdmin {
     }
 
     private PoolTable table() throws FetchException {
-        try (MySqlConnection connection = login.connectSilently(address)) {
+        try (MySqlConnection connection = login.connectWithoutStatements(address)) {
             return new PoolTable(connection.query(PoolTable.SQL, PoolTable.MAX_ROWS));
         } catch (IOException e) {
             throw new FetchException(MySqlFailure.of(e).detail());

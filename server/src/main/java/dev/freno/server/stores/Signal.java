@@ -60,7 +60,7 @@ final class Signal implements Runnable {
             StoreConfig store, RunningStore.Parts parts, BiConsumer<Integer, Map<InstanceKey, Reading>> readings) {
         List<Signal> started = new ArrayList<>();
         List<MetricSpec> metrics = store.spec().metrics();
-        for (int i = store.ofServers().size(); i < metrics.size(); i++) {
+        for (int i = store.databaseMetrics().size(); i < metrics.size(); i++) {
             int metric = i;
             SignalSettings settings =
                     Objects.requireNonNull(store.signals().get(metrics.get(i).name()));

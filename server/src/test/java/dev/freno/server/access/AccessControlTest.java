@@ -6,7 +6,7 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.BCrypt.Version;
 import dev.freno.core.time.Moment;
 import dev.freno.server.access.AccessControl.LoginResult;
-import dev.freno.server.access.PasswordLogins.WrongTries;
+import dev.freno.server.access.PasswordLogins.FailedLoginLimiter;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.AccessSettings;
 import dev.freno.server.config.AccessSettings.User;
@@ -82,19 +82,19 @@ class AccessControlTest {
 
     @Test
     void judge_whenAnAddressHasTriedTooOften_looksAtNoMoreForTenMinutes() {
-        guess(WrongTries.PER_ADDRESS, "somebody", "10.0.0.1");
+        guess(FailedLoginLimiter.PER_ADDRESS, "somebody", "10.0.0.1");
         assertThat(login("alice", "right", "10.0.0.1")).isEqualTo(LIMITED);
         assertThat(login("alice", "right", "10.0.0.2")).isInstanceOf(LoginResult.Known.class);
         assertThat(login("alice", "right", "10.0.0.1")).isInstanceOf(LoginResult.Known.class);
         assertThat(login("alice", "guess", "10.0.0.1")).isEqualTo(LIMITED);
-        nanos += WrongTries.WINDOW.plus(Duration.ofSeconds(1)).toNanos();
+        nanos += FailedLoginLimiter.WINDOW.plus(Duration.ofSeconds(1)).toNanos();
         assertThat(login("alice", "guess", "10.0.0.1")).isEqualTo(WRONG);
     }
 
     /** A job that goes on with an old password would keep everybody out who shares its address. */
     @Test
     void judge_whenTheSameWrongPasswordComesAgain_takesNoFurtherTry() {
-        for (int i = 0; i < 2 * WrongTries.PER_ADDRESS; i++) {
+        for (int i = 0; i < 2 * FailedLoginLimiter.PER_ADDRESS; i++) {
             assertThat(login("alice", "old", "10.0.0.1")).isEqualTo(WRONG);
         }
         assertThat(login("alice", "right", "10.0.0.1")).isInstanceOf(LoginResult.Known.class);
@@ -103,18 +103,18 @@ class AccessControlTest {
     /** Strangers with many addresses can guess little, and cannot keep a user out who has not logged in yet. */
     @Test
     void judge_whenANameIsTriedFromEverywhere_leavesEachAddressAFewTries() {
-        for (int i = 0; i < WrongTries.PER_NAME / WrongTries.PER_ADDRESS; i++) {
-            guess(WrongTries.PER_ADDRESS, "alice", "10.0.1." + i);
+        for (int i = 0; i < FailedLoginLimiter.PER_NAME / FailedLoginLimiter.PER_ADDRESS; i++) {
+            guess(FailedLoginLimiter.PER_ADDRESS, "alice", "10.0.1." + i);
         }
-        guess(WrongTries.FOR_A_TRIED_NAME, "alice", "10.0.0.1");
+        guess(FailedLoginLimiter.FOR_A_TRIED_NAME, "alice", "10.0.0.1");
         assertThat(login("alice", "guess", "10.0.0.1")).isEqualTo(LIMITED);
-        guess(WrongTries.FOR_A_TRIED_NAME - 1, "alice", "10.0.0.2");
+        guess(FailedLoginLimiter.FOR_A_TRIED_NAME - 1, "alice", "10.0.0.2");
         assertThat(login("alice", "right", "10.0.0.2")).isInstanceOf(LoginResult.Known.class);
     }
 
     @Test
     void judge_countsAnIpv6NetworkAsOneAddress() {
-        guess(WrongTries.PER_ADDRESS, "alice", "2001:db8::1");
+        guess(FailedLoginLimiter.PER_ADDRESS, "alice", "2001:db8::1");
         assertThat(login("alice", "guess", "2001:db8::2")).isEqualTo(LIMITED);
         assertThat(login("alice", "guess", "2001:db8:0:1::1")).isEqualTo(WRONG);
     }
@@ -132,12 +132,12 @@ class AccessControlTest {
     @Test
     void speaksFor_whenBoundToApps_meansTheirPartsToo() {
         Caller bound = new Caller("job", AccessLevel.ASK, Set.of("Archiver", "batch:users"));
-        assertThat(bound.speaksFor("archiver")).isTrue();
-        assertThat(bound.speaksFor("archiver:x:y")).isTrue();
-        assertThat(bound.speaksFor("batch:users:x")).isTrue();
-        assertThat(bound.speaksFor("batch")).isFalse();
-        assertThat(bound.speaksFor("archiver2")).isFalse();
-        assertThat(bound.speaksFor("")).isFalse();
+        assertThat(bound.mayUseAppName("archiver")).isTrue();
+        assertThat(bound.mayUseAppName("archiver:x:y")).isTrue();
+        assertThat(bound.mayUseAppName("batch:users:x")).isTrue();
+        assertThat(bound.mayUseAppName("batch")).isFalse();
+        assertThat(bound.mayUseAppName("archiver2")).isFalse();
+        assertThat(bound.mayUseAppName("")).isFalse();
     }
 
     @Test

@@ -10,7 +10,7 @@ import dev.freno.core.store.IgnoreRules;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.store.StoreSpec;
-import dev.freno.server.counters.CheckCounters.CheckTaker;
+import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.Stores;
 import java.util.ArrayList;
@@ -261,7 +261,7 @@ class CheckCountersTest {
     void reader_whenCalledAgain_areOnlyWhatCameSince() {
         CheckCounters counters = counters(1);
         count(counters, "a", "s0", ALLOWED);
-        Consumer<CheckTaker> checks = counters.reader();
+        Consumer<CheckCountConsumer> checks = counters.reader();
         count(counters, "a", "s0", ALLOWED);
         count(counters, "a", "s0", FAILED);
         count(counters, "b", "made-up", UNKNOWN);
@@ -271,7 +271,7 @@ class CheckCountersTest {
         assertThat(read(checks)).isEmpty();
     }
 
-    private static List<String> read(Consumer<CheckTaker> checks) {
+    private static List<String> read(Consumer<CheckCountConsumer> checks) {
         List<String> taken = new ArrayList<>();
         checks.accept((app, store, reason, count) -> taken.add(app + " " + store + " " + reason + " " + count));
         return taken;

@@ -128,7 +128,7 @@ class CountersTest {
     }
 
     private Duration withoutLeaderAfterALookAt(long seconds) {
-        counters.lookForLeader(at(seconds));
+        counters.sampleLeader(at(seconds));
         return counters.withoutLeader();
     }
 }

@@ -4,7 +4,7 @@ import dev.freno.core.rules.AppName;
 import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.Moments;
-import dev.freno.server.counters.CheckCounters.CheckTaker;
+import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
 import dev.freno.server.features.history.StoreSeries.Room;
 import dev.freno.server.net.Outage;
 import dev.freno.server.net.Worker;
@@ -93,7 +93,7 @@ public final class History implements AutoCloseable {
      * @param leads whether this node leads
      */
     public record Sources(
-            Supplier<Map<StoreKey, StoreSeries>> stores, Consumer<CheckTaker> checks, BooleanSupplier leads) {}
+            Supplier<Map<StoreKey, StoreSeries>> stores, Consumer<CheckCountConsumer> checks, BooleanSupplier leads) {}
 
     /**
      * What somebody wants to know.

@@ -199,7 +199,7 @@ final class AuditLog implements AutoCloseable {
                         .put("outcome", "done")
                         .closeObject()
                         .text();
-            case Event.OfStore _, Event.OfHost _, Event.OfHostSource _ -> null;
+            case Event.StoreEvent _, Event.HostEvent _, Event.HostDiscoveryEvent _ -> null;
             case Event.RuleExpired _, Event.LeadershipChanged _, Event.MemberAnswers _ -> null;
         };
     }

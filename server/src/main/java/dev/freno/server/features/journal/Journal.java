@@ -143,10 +143,10 @@ final class Journal implements AutoCloseable {
         Moment now = moments.now();
         Section section =
                 switch (event) {
-                    case Event.OfRule _, Event.OfConfiguration _, Event.AccessChanged _ -> deeds;
+                    case Event.RuleEvent _, Event.ConfigurationEvent _, Event.AccessChanged _ -> deeds;
                     case Event.LoginRefused _, Event.RequestRefused _ -> refusals;
-                    case Event.OfStore _, Event.OfGroup _ -> stores;
-                    case Event.OfHost _, Event.OfHostSource _ -> hosts;
+                    case Event.StoreEvent _, Event.GroupEvent _ -> stores;
+                    case Event.HostEvent _, Event.HostDiscoveryEvent _ -> hosts;
                 };
         tellLeftOut(section, now);
         if (section.budget.tryTake()) {

@@ -6,7 +6,7 @@ import dev.freno.core.rules.AppName;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.counters.CheckAnswer;
 import dev.freno.server.counters.CheckCounters;
-import dev.freno.server.counters.CheckCounters.CheckTaker;
+import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.stores.check.Waiting;
 import java.time.Duration;
@@ -41,7 +41,7 @@ final class RecentChecks {
     /** After so many steps without a check an app is forgotten. */
     private static final int KEPT_STEPS = (int) Duration.ofMinutes(5).dividedBy(STEP);
 
-    private final Consumer<CheckTaker> checks;
+    private final Consumer<CheckCountConsumer> checks;
     private final NavigableMap<String, NavigableMap<StoreKey, Tally>> apps = new TreeMap<>();
     private int knownSteps = 1;
 

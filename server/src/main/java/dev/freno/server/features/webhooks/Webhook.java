@@ -133,7 +133,7 @@ final class Webhook implements AutoCloseable {
             case Event.LeadershipChanged _ ->
                 problems.values()
                         .removeIf(problem ->
-                                problem.event instanceof Event.OfStore || problem.event instanceof Event.OfGroup);
+                                problem.event instanceof Event.StoreEvent || problem.event instanceof Event.GroupEvent);
             // Nobody has to get up for these.
             case Event.StoreDormant _, Event.StoreAwake _ -> {}
             default -> report(event, entry);
@@ -190,7 +190,7 @@ final class Webhook implements AutoCloseable {
                 return; // about the group, or about a store that is not served yet
             }
             boolean isGone = problem.event instanceof Event.HostFails it && !fails(it, report);
-            if (isGone || (problem.event instanceof Event.OfStore && report.dormant())) {
+            if (isGone || (problem.event instanceof Event.StoreEvent && report.dormant())) {
                 problem.since = now;
             }
             if (isGone) {
@@ -260,8 +260,8 @@ final class Webhook implements AutoCloseable {
 
     /** Whether no other node of the group knows of it: each has its own configuration and logins. */
     private static boolean isOfOneNode(Event event) {
-        return event instanceof Event.OfAccess
-                || event instanceof Event.OfConfiguration
+        return event instanceof Event.AccessEvent
+                || event instanceof Event.ConfigurationEvent
                 || event instanceof Event.RuleCommanded;
     }
 

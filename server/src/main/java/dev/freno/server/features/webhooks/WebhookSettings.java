@@ -56,13 +56,13 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
         Section more = given.section("Headers");
         for (String header : new TreeSet<>(more.names())) {
             Secret value = more.secret(header);
-            if (!HEADER.matcher(header).matches() || !value.fitsHeader()) {
+            if (!HEADER.matcher(header).matches() || !value.isValidHeaderValue()) {
                 more.problem(header, "cannot be a header of HTTP");
             }
             headers.put(header, value);
         }
         Secret token = given.secret("Token");
-        if (!token.fitsHeader()) {
+        if (!token.isValidHeaderValue()) {
             given.problem("Token", "has characters that no header can have");
         }
         if (!token.reveal().isEmpty()) {

@@ -181,7 +181,8 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             Caller caller = login == null
                     ? now.certified(client::certificateName)
                     : loop.node.access().known(login);
-            boolean permitted = caller != null && caller.may(AccessLevel.ASK) && caller.speaksFor(plain.check.app());
+            boolean permitted =
+                    caller != null && caller.may(AccessLevel.ASK) && caller.mayUseAppName(plain.check.app());
             permittedBy = permitted ? now : null;
             return permitted;
         }

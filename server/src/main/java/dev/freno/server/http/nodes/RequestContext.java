@@ -41,7 +41,7 @@ public record RequestContext(
      * @param app the app's name; empty if the request affects all apps
      */
     public void requireApp(String app) throws Rejected {
-        if (!caller.speaksFor(app)) {
+        if (!caller.mayUseAppName(app)) {
             throw Rejected.general(
                     HttpResponseStatus.FORBIDDEN,
                     Rejected.quoted(String.valueOf(caller.name())) + " may not speak for "

@@ -41,7 +41,7 @@ final class GroupMember {
         try {
             members = connection.query(MEMBERS);
         } catch (SQLException refused) {
-            if (!MySqlFailure.isAboutAColumn(refused)) {
+            if (!MySqlFailure.isColumnError(refused)) {
                 throw refused;
             }
             members = connection.query(MEMBERS_WITHOUT_ROLES);

@@ -93,7 +93,7 @@ final class HeartbeatWatch {
                         status,
                         atNanos);
             } catch (SQLException refused) {
-                if (heartbeat.writer() != null || !MySqlFailure.isAboutAColumn(refused)) {
+                if (heartbeat.writer() != null || !MySqlFailure.isColumnError(refused)) {
                     throw refused;
                 }
                 namesWriters = false;

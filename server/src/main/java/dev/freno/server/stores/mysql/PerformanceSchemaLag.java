@@ -73,7 +73,7 @@ final class PerformanceSchemaLag {
         try {
             return lag(connection.query(SQL), atNanos);
         } catch (SQLException refused) {
-            if (!MySqlFailure.isNotKnown(refused)) {
+            if (!MySqlFailure.isUnsupportedStatement(refused)) {
                 throw refused;
             }
             return new Failure(

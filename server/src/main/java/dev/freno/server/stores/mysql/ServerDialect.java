@@ -64,7 +64,7 @@ final class ServerDialect {
         try {
             return question.ask();
         } catch (SQLException refused) {
-            if (!MySqlFailure.isNotKnown(refused)) {
+            if (!MySqlFailure.isUnsupportedStatement(refused)) {
                 throw refused;
             }
             String known = id;
@@ -75,7 +75,7 @@ final class ServerDialect {
             } catch (SQLException again) {
                 speak(!isMariaDb);
                 id = known;
-                throw MySqlFailure.isNotKnown(again) ? refused : again;
+                throw MySqlFailure.isUnsupportedStatement(again) ? refused : again;
             }
         }
     }
@@ -125,7 +125,7 @@ final class ServerDialect {
                         && statusForm < statusForms.size();
                 if (mayBeRds && isRds()) {
                     statusForm = statusForms.size();
-                } else if (MySqlFailure.isNotKnown(refused) && statusForm < statusForms.size() - 1) {
+                } else if (MySqlFailure.isUnsupportedStatement(refused) && statusForm < statusForms.size() - 1) {
                     statusForm++;
                 } else {
                     throw refused;
@@ -148,7 +148,7 @@ final class ServerDialect {
         try {
             log = connection.query(logForms.getFirst());
         } catch (SQLException refused) {
-            if (!MySqlFailure.isNotKnown(refused)) {
+            if (!MySqlFailure.isUnsupportedStatement(refused)) {
                 throw refused;
             }
             logForms = logForms.reversed();

@@ -100,7 +100,7 @@ public final class ProbeIntervals {
         if (recovery != null && config.spec().metrics().getFirst().isAge()) {
             lowest = Math.min(lowest, recovery.threshold());
         }
-        for (MetricSpec metric : config.ofServers()) {
+        for (MetricSpec metric : config.databaseMetrics()) {
             lowest = Math.min(lowest, metric.isAge() ? metric.threshold() : Double.POSITIVE_INFINITY);
             isWatched |= metric.foresight();
         }

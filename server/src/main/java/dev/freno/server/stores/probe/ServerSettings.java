@@ -32,7 +32,7 @@ public interface ServerSettings extends KindSettings {
 
     /** Whether the positions of servers tell a metric of a store, by its place: then it is a lag. */
     static boolean isByPosition(StoreConfig store, int metric) {
-        return metric < store.ofServers().size() && of(store).lag(metric) != Lag.OF_THE_SERVER;
+        return metric < store.databaseMetrics().size() && of(store).lag(metric) != Lag.OF_THE_SERVER;
     }
 
     /** The primary, where the servers do not tell who that is; null where they do. */

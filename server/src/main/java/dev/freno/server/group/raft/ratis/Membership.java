@@ -43,7 +43,7 @@ public record Membership(InstanceKey self, List<InstanceKey> all, InstanceKey li
             }
             Set<InstanceKey> all = new TreeSet<>(nodes);
             all.add(self);
-            boolean isLocal = settings.staysLocal() && !GroupSettings.isLoopback(self.host());
+            boolean isLocal = settings.listensOnLoopbackOnly() && !GroupSettings.isLoopback(self.host());
             return new Membership(self, List.copyOf(all), isLocal ? new InstanceKey("127.0.0.1", self.port()) : self);
         } catch (IllegalArgumentException e) {
             throw new GroupStartException("a raft address is wrong: " + e.getMessage(), e);

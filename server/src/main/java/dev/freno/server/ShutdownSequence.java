@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Closes a node's components in the reverse order of their start, and continues if one of them fails. Thread-safe. */
-final class StopOrder implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(StopOrder.class);
+final class ShutdownSequence implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ShutdownSequence.class);
 
     private final Deque<Step> steps = new ArrayDeque<>();
 

@@ -15,57 +15,69 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that a node does besides answering checks. Each method does nothing unless a feature needs it. What one throws is logged, and
- * hinders nobody else.
+ * An optional part of a freno node that is not needed to answer checks, such as webhooks or the history. Every method
+ * does nothing by default. A RuntimeException from {@link #onEvent}, {@link #onReload}, {@link #addMetrics},
+ * {@link #stop} or {@link #close} is logged and does not affect the other features.
  *
- * <p>Features do not know each other. What they tell each other goes through the core: events, metrics, and notes on stores.
+ * <p>Features do not import each other. They communicate only through the core: events, metrics, and notes on stores.
  */
 public interface Feature extends AutoCloseable {
-    /** Begins to work: all that the node is made of is there. Called once. */
+    /** Starts the feature's background work. Called once, after all components of the node have been created. */
     default void start() {}
 
     /**
-     * Something has happened. Called on many threads, some of which hold a lock: quick.
+     * Receives each event of this node. Called on many threads, some of which hold a lock, so this method must return
+     * quickly.
      *
-     * @param entry the same in words
+     * @param entry the event as a readable sentence, as {@code /events} lists it
      */
     default void onEvent(Event event, Entry entry) {}
 
     /**
-     * Somebody asks for a command, which is carried out when this returns. May block.
+     * Called before a rule command, such as throttle-app, is executed. May block.
      *
-     * @throws IOException if it must not be carried out
+     * @throws IOException to prevent the command from being executed
      */
     default void onCommand(RuleCommand command, Sender sender) throws IOException {}
 
-    /** Whether it is to hear of the outcome of each command, also of those that change nothing. */
+    /** Returns true if the feature needs an event for every rule command, even for commands that change no rule. */
     default boolean wantsAllCommands() {
         return false;
     }
 
-    /** The configuration was read again. It is in force from now on, except for keys that need a restart. */
+    /**
+     * Called after the configuration was reloaded. The new values are in force, except for keys that need a restart.
+     */
     default void onReload(NodeConfig latest) {}
 
-    /** Adds the paths that it answers. Called once, before the node listens. */
+    /** Registers the feature's HTTP routes. Called once, before the node starts to listen. */
     default void addRoutes(RouteTable routes) {}
 
-    /** Adds its numbers. Called by each reader, on any thread; must not block. */
+    /** Writes the feature's current metrics. Called for each scrape, on any thread; must not block. */
     default void addMetrics(MetricWriter metrics) {}
 
-    /** What it knows of a store, for reports and for the page; null for nothing. Any thread. */
+    /**
+     * Returns the feature's addition to a store's report and to the web page, or null for none. Called on any thread.
+     */
     default @Nullable StoreNote note(StoreKey store) {
         return null;
     }
 
-    /** Hears from now on what the hosts of a store tell; null for who does not want to. */
+    /** Returns a listener for the probe results of a store's hosts, or null if the feature needs none. */
     default @Nullable StoreListener listen(LiveStore store) {
         return null;
     }
 
-    /** The node stops: ends background work and streamed answers. Events still arrive. Returns at once. */
+    /**
+     * Stops background work and streamed responses when the node shuts down. Must return at once. Events still arrive
+     * afterwards.
+     */
     default void stop() {}
 
-    /** Ends it. Called last of all, when nothing more happens; may take a second or two. */
+    /**
+     * Releases the feature's resources. Called at the very end of shutdown, after the last event; may take a second or
+     * two.
+     */
     @Override
     default void close() {}
 }

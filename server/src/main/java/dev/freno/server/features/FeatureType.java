@@ -2,13 +2,13 @@ package dev.freno.server.features;
 
 import dev.freno.server.config.FeatureKeys;
 
-/** A feature that a node can have: its keys in the configuration, its metrics, and how it is made. */
+/** Declares a feature's configuration keys and metrics, and creates the feature for a node. */
 public interface FeatureType extends FeatureKeys {
-    /** A line for each of its metrics: {@code name | labels | key in /debug/vars | meaning}. */
+    /** Returns one line for each metric of the feature: {@code name | labels | key in /debug/vars | meaning}. */
     default String metrics() {
         return "";
     }
 
-    /** Makes it for a node that does nothing yet. */
+    /** Creates the feature for a node that has not been started yet. */
     Feature make(Node node);
 }

@@ -11,15 +11,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What features are made from.
+ * The components of a freno node that features can use.
  *
- * @param name how the group names this node
- * @param parts all that requests are answered from
- * @param http its routes, and its way to the other nodes
- * @param running the stores that are served at present
- * @param events the newest ones; takes new ones, too
- * @param addMetrics writes the numbers of all features
- * @param types all features that there are
+ * @param name this node's name in its group
+ * @param parts the components from which HTTP requests are answered
+ * @param http the node's HTTP API, including the client for requests to other nodes
+ * @param running supplies the stores that are currently served
+ * @param events holds the most recent events, and accepts new ones
+ * @param addMetrics writes the metrics of all features
+ * @param types all feature types that freno has
  */
 public record Node(
         String name,

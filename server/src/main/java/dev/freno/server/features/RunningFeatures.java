@@ -19,13 +19,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The features of a node, as one. A bug in one of them is logged, and does not keep the others from their work. Thread-safe. */
+/**
+ * Forwards each call to all features of a node. If one feature throws while it handles an event, a reload, a scrape or
+ * the shutdown, the exception is logged and the other features still run. Thread-safe.
+ */
 public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningFeatures.class);
 
     private volatile List<Feature> all = List.of();
 
-    /** From now on these are there; once. */
+    /** Sets the node's features. Called once. */
     public void set(List<Feature> features) {
         all = List.copyOf(features);
     }
@@ -73,7 +76,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
         each(feature -> feature.addMetrics(metrics));
     }
 
-    /** What all of them know of a store. */
+    /** Collects the notes that the features add to a store's report. */
     public List<StoreNote> notes(StoreKey store) {
         return all.stream()
                 .map(feature -> feature.note(store))
@@ -81,7 +84,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
                 .toList();
     }
 
-    /** Passes what happens at a store to the features that want it. */
+    /** Returns a listener that forwards a store's probe results to all features that listen to that store. */
     public StoreListener listener(LiveStore store) {
         return StoreListener.all(all.stream()
                 .map(feature -> feature.listen(store))
@@ -93,7 +96,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
         each(Feature::stop);
     }
 
-    /** In the reverse order of their start. */
+    /** Closes the features in the reverse order of their start. */
     @Override
     public void close() {
         for (Feature feature : all.reversed()) {

@@ -1,6 +1,10 @@
 /**
- * What a node does besides answering checks. Each feature has a package of its own below this one, with its keys, routes, metrics and
- * tests, and a line in {@code Features}, which is the only place that names it. Without these two everything else compiles and works.
+ * The parts of a freno node that are not needed to answer checks. Each feature has its own subpackage with its
+ * configuration keys, routes, metrics and tests, and is referenced only by one line in {@code Features}.
+ *
+ * <p>For example, {@code webhooks} declares the key {@code Webhooks} in its {@code FeatureType}, and receives events in
+ * {@code Feature.onEvent}. If that package and its line in {@code Features} are deleted, the rest of freno still
+ * compiles and works.
  */
 @NullMarked
 package dev.freno.server.features;

@@ -18,15 +18,17 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What <a href="https://prometheus.io/docs/alerting/latest/configuration/#webhook_config">Alertmanager</a> posts to a webhook: how a whole
- * group of alerts is by now. Whatever is not plainly over, fires.
+ * A parsed <a href="https://prometheus.io/docs/alerting/latest/configuration/#webhook_config">Alertmanager</a> webhook
+ * notification, which gives the current state of one alert group. The group counts as firing unless the notification
+ * clearly shows that all its alerts are resolved.
  *
  * <p>Immutable.
  *
- * @param alert the group. While it fires, since the oldest alert that does; when it is over, since just before the newest end: whatever began
- *     to fire until then is over, too, even if another message named it
- * @param isOver whether none of its alerts fires any more
- * @param reason names the alerts, for people
+ * @param alert the alert group and a timestamp. While the group fires, the timestamp is the start of its oldest firing
+ *     alert. Once the group is resolved, the timestamp is just before the latest end, so that it also resolves alerts
+ *     that started earlier and were listed in another notification
+ * @param isOver whether all alerts of the group are resolved
+ * @param reason readable text with the names of the alerts
  */
 record AlertMessage(Alert alert, boolean isOver, String reason) {
     private static final int GROUP_BYTES = 6;
@@ -34,7 +36,7 @@ record AlertMessage(Alert alert, boolean isOver, String reason) {
     private static final int MAX_NAME = 50;
     private static final Pattern UNSEEN = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
-    /** Reads a message; of one that is too strange to be of Alertmanager it says why. */
+    /** Parses an Alertmanager notification, and rejects any other request body with an explanation. */
     static AlertMessage parse(byte[] body, long nowMillis) throws Rejected {
         Fields message = RequestBody.object(body);
         String group = text(message, "groupKey");
@@ -58,7 +60,7 @@ record AlertMessage(Alert alert, boolean isOver, String reason) {
             }
         }
         demand(!firing.isEmpty() || !over.isEmpty(), "there is no alert in the message");
-        // Of those that max_alerts has cut off, nobody knows whether they fire.
+        // Alerts that Alertmanager's max_alerts setting has cut from the notification may still be firing.
         boolean isWhole =
                 String.valueOf(message.getOrDefault("truncatedAlerts", 0)).equals("0");
         boolean isOver = firing.isEmpty() && isWhole && text(message, "status").equals("resolved");
@@ -76,7 +78,7 @@ record AlertMessage(Alert alert, boolean isOver, String reason) {
         }
     }
 
-    /** Empty where there is none. */
+    /** Returns a string field of a JSON object, or an empty string if the field is absent. */
     private static String text(Fields object, String key) throws Rejected {
         demand(!object.containsKey(key) || object.known(key) != null, Rejected.quoted(key) + " is not a text");
         return object.text(key);
@@ -100,7 +102,9 @@ record AlertMessage(Alert alert, boolean isOver, String reason) {
                 : line.substring(0, line.offsetByCodePoints(0, MAX_NAME - 1)) + "…";
     }
 
-    /** At most as long as {@link RuleOrigin#MAX_REASON}. */
+    /**
+     * Lists the first alert names as the reason of a throttle rule, within {@link RuleOrigin#MAX_REASON} characters.
+     */
     private static String reason(List<String> names) {
         int more = names.size() - MAX_NAMED;
         return "alert " + String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMED)))

@@ -23,13 +23,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The webhook of Alertmanager: while a group of alerts fires, it holds an app, by a rule that has a place of its own beside those that people
- * set. Each message puts the end of the rule off; when none comes any more, it ends by itself.
+ * The webhook endpoint for Alertmanager, which throttles an app while an alert group fires. The throttle rule is stored
+ * separately from rules that operators set. Each notification extends the rule, and the rule expires if notifications
+ * stop.
  *
- * <p>What matters of a message becomes a query, by which the command goes to the leader like any other.
+ * <p>The relevant fields of the notification are copied into the URL's query string, so that the command can be
+ * forwarded to the leader like any other command.
  */
 public final class AlertRoutes {
-    /** With the configuration that the documentation shows, one message may be lost. */
+    /**
+     * Default lifetime of an alert's throttle rule. With the Alertmanager configuration from the manual, the rule
+     * survives one lost notification.
+     */
     private static final Duration USUAL = Duration.ofMinutes(15);
 
     private static final Duration LONGEST = Duration.ofDays(1);
@@ -38,7 +43,7 @@ public final class AlertRoutes {
     private static final String STORE = "store";
     private static final String FOR = "for";
 
-    /** What a node adds that passes a message on. */
+    /** Query parameter with the alert group, added by a node that forwards a notification to the leader. */
     private static final String ALERT = "alert";
 
     private static final String OVER = "over";
@@ -54,26 +59,30 @@ public final class AlertRoutes {
         this.commands = commands;
     }
 
-    /** Holds an app, or ends what the same alerts have held. */
+    /** Throttles the app for a firing alert group, or removes that group's throttle rule once the group is resolved. */
     public Answer told(Call call) throws Rejected {
         boolean isPassedOn = call.query(ALERT) != null;
         demandKnown(call.target(), isPassedOn ? OF_NODES : OF_CLIENTS);
         if (isPassedOn) {
             return commands.carryOut(call, command(call));
         }
-        command(with(call, new AlertMessage(new Alert("0", 0), false, ""))); // what is wrong in the URL is told first
+        // Report errors in the URL before errors in the body.
+        command(with(call, new AlertMessage(new Alert("0", 0), false, "")));
         RequestBody.demandJson(call.context().request());
         AlertMessage message = parse(call.body());
         Call whole = with(call, message);
         return commands.carryOut(whole, command(whole));
     }
 
-    /** One at a time, because a large one takes tens of megabytes meanwhile. */
+    /** Parses one notification at a time, because parsing a large one takes tens of megabytes. */
     private synchronized AlertMessage parse(Buffer body) throws Rejected {
         return AlertMessage.parse(body.getBytes(), node.moments().now().epochMillis());
     }
 
-    /** A slip in a name would else hold an app on all stores, or for another time. */
+    /**
+     * Rejects unknown query parameters. A typo would otherwise throttle the app on all stores, or for the wrong
+     * duration.
+     */
     private static void demandKnown(String target, Set<String> known) throws Rejected {
         int path = TargetText.pathEnd(target);
         for (String parameter :
@@ -117,7 +126,7 @@ public final class AlertRoutes {
         return new RuleCommand.ThrottleApp(app, store, alert, 1.0, expiry, expiry, commands.origin(call));
     }
 
-    /** A rule on a store that is not there would hold nobody, and nobody would notice. */
+    /** Rejects an unknown store name, because a rule on that store would silently throttle nothing. */
     private @Nullable String store(@Nullable String name) throws Rejected {
         String store = Parameters.store(name);
         if (store == null

@@ -5,7 +5,7 @@ import dev.freno.server.features.FeatureType;
 import dev.freno.server.features.Node;
 import dev.freno.server.http.routes.RouteTable;
 
-/** Apps that wait while alerts fire. */
+/** The feature that throttles apps while Alertmanager alerts fire. */
 public final class AlertsType implements FeatureType {
     @Override
     public Feature make(Node node) {

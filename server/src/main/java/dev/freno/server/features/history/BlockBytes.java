@@ -19,18 +19,18 @@ import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
 /**
- * A {@link Story} as a file: a head that says what is where, then the {@link SeriesBytes} of each store, so that who asks for one store
- * reads no other.
+ * The file format of one block of history (a {@link Story}). A header with an index is followed by the
+ * {@link SeriesBytes} of each store, so that a query for one store can skip the data of the others.
  *
  * <pre>
- * "frenohst" | version | length of the head | CRC-32 of the head
- * head:  from | length of a step | steps | what the node was in each: {@link #AWAY}, {@link #FOLLOWED} or {@link #LED}
- *        stores | of each: name, length, how many apps asked about it, their numbers, each with its name where it is new
- * then the stores
+ * "frenohst" | version | length of the header | CRC-32 of the header
+ * header: start time | step length | step count | the node's role in each step: {@link #AWAY}, {@link #FOLLOWED} or {@link #LED}
+ *         store count | for each store: name, data length, app count, app ids (with the app's name at first use)
+ * the data of each store
  * </pre>
  */
 final class BlockBytes {
-    /** The node did not run, or stood still. */
+    /** Marks a time step in which this node was not running, or was frozen. */
     private static final byte AWAY = 0;
 
     private static final byte FOLLOWED = 1;
@@ -43,7 +43,7 @@ final class BlockBytes {
 
     private BlockBytes() {}
 
-    /** A later version of freno has written the block, and can read it. */
+    /** Thrown for a history file in a format that only a newer version of freno can read. */
     static final class NewerVersionException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -99,11 +99,11 @@ final class BlockBytes {
     }
 
     /**
-     * Reads a block, and of its stores those that are asked for.
+     * Reads a history file, and decodes only the stores that match the query.
      *
-     * @param size how many bytes there are
-     * @param room for the series of these stores
-     * @throws IOException if this is no whole block, or one of another version
+     * @param size the file's size in bytes
+     * @param room limits how many time series are decoded
+     * @throws IOException if the file is truncated or damaged, or has another format version
      */
     static Story read(InputStream bytes, long size, History.Query query, Room room) throws IOException {
         DataInputStream in = new DataInputStream(bytes);
@@ -168,6 +168,9 @@ final class BlockBytes {
         return block;
     }
 
-    /** Where a store is: after those before it. */
+    /**
+     * One store's entry in the header of a history file. The stores' data follows the header in the order of the
+     * entries.
+     */
     private record Stored(String name, int length, boolean isWanted) {}
 }

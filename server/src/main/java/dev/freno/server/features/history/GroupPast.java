@@ -16,13 +16,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all nodes of the group together know of a stretch of the past, for one client. A node that is silent once is not asked again. For
- * one thread, which may wait.
+ * Runs one client's history query on all nodes of the group and merges the results. A node that fails to respond is
+ * skipped for the rest of the query. Used by one thread, which may block.
  *
- * @param path of the route where other nodes are asked the same
- * @param query what it is about
- * @param fromMillis where it begins, as far as anything is kept
- * @param toMillis the end of what was asked for, which may be within the last step; after it nobody can know anything
+ * @param path the HTTP route on which the other nodes are queried
+ * @param query selects the store, app and time steps
+ * @param fromMillis start of the requested range, limited to the retention period
+ * @param toMillis end of the requested range, which may lie within the last step; later times never count as missing
  */
 record GroupPast(
         NodeParts node,
@@ -34,30 +34,32 @@ record GroupPast(
         long fromMillis,
         long toMillis,
         Map<String, String> silent) {
-    /** In the query, in place of a format: a node asks another one for what it knows itself. */
+    /** Value of the {@code format} query parameter with which one node requests another node's local history. */
     static final String FOR_NODES = "node";
 
-    /** In how many steps {@link #replay} goes through any stretch of time at most, in pieces of any length: two days and some hours. */
+    /**
+     * Maximum number of time steps that {@link #replay} processes for one query: about 53 hours of ten-second steps.
+     */
     private static final int MAX_STEPS = 19_200;
 
-    /** Of one store: eight files. */
+    /** Time steps to load at once when replaying the history of one store or app: eight history files. */
     static final int STEPS_OF_ONE = 960;
 
-    /** Of all stores: one file. */
+    /** Time steps to load at once when replaying the history of all stores: one history file. */
     static final int STEPS_OF_ALL = 120;
 
-    /** Makes something of what all nodes know. */
+    /** Builds a result from the merged history of all nodes. */
     @FunctionalInterface
     interface Teller<T> {
         T tell(Merge.Merged known) throws Rejected;
     }
 
-    /** To be filled by {@link #replay}. */
+    /** Creates an empty tally of throttled time for the query's range, to be filled during {@link #replay}. */
     HeldApps tally(@Nullable Trial trial) {
         return new HeldApps(fromMillis, toMillis, trial);
     }
 
-    /** Asks all nodes once. */
+    /** Fetches the whole time range from all nodes in one round, and passes the merged history to the handler. */
     <T> T ask(Teller<T> teller) throws Rejected {
         return ask(query, toMillis, teller);
     }
@@ -66,7 +68,7 @@ record GroupPast(
         if (call.context().isOver()) {
             throw Rejected.general(HttpResponseStatus.SERVICE_UNAVAILABLE, "nobody waits for the answer any more");
         }
-        // With its times spelled out, since clocks differ.
+        // Send absolute timestamps, because the clocks of the nodes differ.
         Steps steps = about.steps();
         String store = about.app() == null ? null : about.store();
         String question =
@@ -100,12 +102,12 @@ record GroupPast(
     }
 
     /**
-     * Goes through all of it without the values of hosts, piece by piece and in the steps in which it is stored, so that it takes little
-     * memory and lets other reports pass. Only a time that is longer than two days has longer steps.
+     * Reads the requested range in batches at ten-second resolution, without per-host values. Batching keeps memory use
+     * low and lets other reports run in between. Ranges of more than about two days use longer steps.
      *
-     * @param pieceSteps how many a piece has at most
-     * @param taker of each piece, the oldest first
-     * @return what nobody knows
+     * @param pieceSteps maximum number of time steps in a batch
+     * @param taker receives each batch, oldest first
+     * @return the gaps in the history
      */
     List<Merge.Missing> replay(int pieceSteps, Consumer<Story> taker) throws Rejected {
         long longest = (long) MAX_STEPS * History.TEN_SECONDS;
@@ -114,7 +116,7 @@ record GroupPast(
         List<Merge.Missing> missing = new ArrayList<>();
         long from = fromMillis / step * step;
         while (from < toMillis) {
-            // Pieces end where files do, so that none is read twice.
+            // Align batches with the boundaries of history files, so that no file is read twice.
             long end = Math.min(from / piece * piece + piece, Math.ceilDiv(toMillis, step) * step);
             Steps steps = new Steps(from, step, Math.toIntExact((end - from) / step));
             List<Merge.Missing> more = ask(new History.Query(query.store(), query.app(), steps, false), end, known -> {
@@ -127,7 +129,10 @@ record GroupPast(
         return missing;
     }
 
-    /** Where one piece ends and the next begins, it may be the same that is missing. */
+    /**
+     * Records a gap in the history, and joins it with a gap of the same node and cause at the end of the previous
+     * batch.
+     */
     private static void add(List<Merge.Missing> missing, Merge.Missing part) {
         for (int i = 0; i < missing.size(); i++) {
             Merge.Missing before = missing.get(i);

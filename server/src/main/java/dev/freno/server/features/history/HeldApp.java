@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An app that was refused writes to a store.
+ * Statistics of one app whose checks on a store were refused.
  *
  * <p>Immutable.
  *
- * @param refused how many of its checks
- * @param allowed how many were not refused
- * @param reasons the refused ones by reason
- * @param hosts those that the store refused it for, the one that held it for longest first
- * @param millis for how long it was held, as {@link HeldTime} says
- * @param longestMillis for how long at a stretch
- * @param byRuleMillis for how long of all the time by a rule, and not by the store
+ * @param refused number of refused checks
+ * @param allowed number of allowed checks
+ * @param reasons number of refused checks by reason
+ * @param hosts the hosts that caused the store's refusals, ordered by how long they throttled the app, longest first
+ * @param millis total throttled time, as estimated by {@link HeldTime}
+ * @param longestMillis longest uninterrupted throttled time
+ * @param byRuleMillis the part of the total time that was caused by a rule rather than by the store's state
  */
 public record HeldApp(
         String app,
@@ -27,7 +27,7 @@ public record HeldApp(
         long millis,
         long longestMillis,
         long byRuleMillis) {
-    /** How many hosts are named. */
+    /** Maximum number of hosts listed as the cause of an app's throttling. */
     static final int MAX_HOSTS = 5;
 
     public HeldApp {
@@ -41,9 +41,10 @@ public record HeldApp(
     }
 
     /**
-     * What held it for longest, such as "mostly by replica-2:3306"; empty where no host is known.
+     * Describes the main cause of the throttling, such as "mostly by replica-2:3306". Returns an empty string if the
+     * cause is neither a rule nor a known host.
      *
-     * @param by the preposition before it
+     * @param by the preposition to put before the cause, with a trailing space
      */
     public String cause(String by) {
         boolean isByRule = 2 * byRuleMillis > millis;

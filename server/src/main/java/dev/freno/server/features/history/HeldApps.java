@@ -12,11 +12,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out for how long apps were held on a store. Goes through time piece by piece, so that no more than one has to be in memory. For one
- * thread.
+ * Sums up how long each app was throttled on one store. The history is added in chronological batches, so that only one
+ * batch has to be in memory. Not thread-safe.
  */
 public final class HeldApps {
-    /** So many apps are told apart on a store; the history itself knows fewer at a time. */
+    /** Maximum number of apps tracked for one store; further apps are ignored. */
     static final int MAX_APPS = 2_000;
 
     private final long fromMillis;
@@ -27,14 +27,14 @@ public final class HeldApps {
     private long refusedMillis;
     private long silentMillis;
 
-    /** What is known of one app so far. */
+    /** The running totals of one app's checks and throttled time. */
     private static final class App {
         HeldTime time = HeldTime.NONE;
         long allowed;
         final Map<Reason, Long> refused = new EnumMap<>(Reason.class);
         final Map<InstanceKey, Long> hosts = new HashMap<>();
 
-        /** What it was refused by last. */
+        /** Whether the app's latest refusal came from a rule rather than from the store's state. */
         boolean isByRule;
 
         @Nullable InstanceKey host;
@@ -43,10 +43,10 @@ public final class HeldApps {
     }
 
     /**
-     * Has seen nothing yet.
+     * Creates an empty tally of throttled time.
      *
-     * @param fromMillis where the time begins that counts; pieces may have more
-     * @param trial null for what really was
+     * @param fromMillis start of the counted range; earlier steps in a batch are ignored
+     * @param trial another threshold to simulate, or null to count what really happened
      */
     public HeldApps(long fromMillis, long toMillis, @Nullable Trial trial) {
         this.fromMillis = fromMillis;
@@ -54,7 +54,7 @@ public final class HeldApps {
         this.trial = trial;
     }
 
-    /** Adds what comes next. */
+    /** Adds the next batch of the store's history to the totals. */
     public void add(Steps steps, StoreSeries store) {
         store.apps().keySet().stream()
                 .filter(app -> apps.size() < MAX_APPS)
@@ -126,22 +126,22 @@ public final class HeldApps {
         };
     }
 
-    /** Since when it is known how the store was, milliseconds since 1970; null for not at all. */
+    /** Returns the time of the store's first recorded state in epoch milliseconds, or null if nothing was recorded. */
     public @Nullable Long knownFrom() {
         return knownFrom == Long.MAX_VALUE ? null : knownFrom;
     }
 
-    /** For how long the store refused writes. */
+    /** Returns the total time during which the store refused writes. */
     long refusedMillis() {
         return refusedMillis;
     }
 
-    /** For how long of this it did so for lack of a value. */
+    /** Returns the time during which the store refused writes because a metric had no value. */
     long silentMillis() {
         return silentMillis;
     }
 
-    /** The apps that were held, the one that was held for longest first. */
+    /** Returns the apps that were throttled, ordered by throttled time, longest first. */
     public List<HeldApp> held() {
         return apps.entrySet().stream()
                 .map(app -> held(app.getKey(), app.getValue()))
@@ -153,7 +153,7 @@ public final class HeldApps {
                 .toList();
     }
 
-    /** One app; null if it was not held. */
+    /** Returns the statistics of one app, or null if the app was never throttled. */
     public @Nullable HeldApp of(String name) {
         App app = apps.get(name);
         HeldApp held = app == null ? null : held(name, app);

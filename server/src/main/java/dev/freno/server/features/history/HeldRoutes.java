@@ -15,15 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** For how long apps were held, and would have been with another threshold, as all nodes of the group together know it. */
+/**
+ * HTTP routes that report how long apps were throttled, and how long they would have been throttled with another
+ * threshold. Both use the merged history of all nodes.
+ */
 public final class HeldRoutes {
-    /** So many apps are named in the sentences of a trial. */
+    /** Maximum number of apps named in the text of a what-if response. */
     private static final int MAX_NAMED = 3;
 
     private final HistoryRoutes history;
     private final RouteTable routes;
 
-    /** An app that was held on a store. */
+    /** The throttling statistics of one app on one store. */
     private record OnStore(String store, HeldApp held) {}
 
     public HeldRoutes(HistoryRoutes history, RouteTable routes) {
@@ -36,7 +39,7 @@ public final class HeldRoutes {
                 .put("To", Instant.ofEpochMilli(past.toMillis()));
     }
 
-    /** All apps that were held, on all stores. */
+    /** Handles {@code /history/apps}: lists every throttled app on every store. */
     public Answer ofApps(Call call) throws Rejected {
         return history.answer(call, HistoryRoutes.path(call), null, null, 1, past -> {
             Map<String, HeldApps> tallies = new TreeMap<>();
@@ -55,7 +58,7 @@ public final class HeldRoutes {
         });
     }
 
-    /** What would have been with another threshold. */
+    /** Handles {@code /what-if}: replays a store's history against another threshold. */
     public Answer whatIf(Call call) throws Rejected {
         String name = HistoryRoutes.store(call);
         LiveStore live = history.find(call);

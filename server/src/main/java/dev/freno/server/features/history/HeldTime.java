@@ -3,35 +3,41 @@ package dev.freno.server.features.history;
 import dev.freno.core.check.RetryAfter;
 
 /**
- * For how long an app is held: from a check that is refused until its next one that is allowed. Apps rest between checks, so that a step
- * without any says nothing new; one that does not ask again has given up after {@link #PATIENCE_MILLIS}.
+ * Estimates how long an app was throttled, from the number of its refused and allowed checks in each time step. An app
+ * counts as throttled from a refused check until its next allowed check. Apps sleep between checks, so a step without
+ * checks continues the wait. After {@link #PATIENCE_MILLIS} without a check, the app is assumed to have given up.
  *
- * <p>A wait that begins in a step and is over in the next one is as long as its refused checks last, {@link #REST_MILLIS} for each. One that
- * goes on has lasted for the whole step.
+ * <p>A wait that begins in one step and is over in the next counts {@link #REST_MILLIS} for each refused check. If the
+ * wait continues, its first step counts in full.
  *
- * <p>In a step with checks of both kinds nobody knows their order. There each refused one holds the app until its next, as if they
- * came evenly, and for {@link #REST_MILLIS} at least, since clients that may write ask more often than those that wait.
+ * <p>In a step with both refused and allowed checks, their order is unknown. The checks are assumed to be evenly
+ * spaced, but each refused check counts at least {@link #REST_MILLIS}, because clients that may write check more often
+ * than clients that wait.
  *
  * <p>Immutable.
  *
- * @param millis all of it
- * @param longestMillis the longest time at a stretch
- * @param stretchMillis the stretch that is under way, 0 for none
- * @param silentMillis how long ago the app was refused last; {@link #MAY_GO_ON} where it may have been allowed since
- * @param openMillis what the step in which the stretch began adds to it if it goes on
+ * @param millis total throttled time
+ * @param longestMillis longest uninterrupted wait
+ * @param stretchMillis length of the current wait, or 0 if the app is not waiting
+ * @param silentMillis time since the app's last refused check, or {@link #MAY_GO_ON} if a check may have been allowed
+ *     since
+ * @param openMillis the uncounted remainder of the wait's first step, which is added if the wait continues
  */
 record HeldTime(long millis, long longestMillis, long stretchMillis, long silentMillis, long openMillis) {
-    /** The longest rest that freno asks for, and a step more. */
+    /**
+     * Time without checks after which a refused app is assumed to have given up: the longest {@code Retry-After} that
+     * freno sends, plus one ten-second step.
+     */
     static final long PATIENCE_MILLIS = RetryAfter.LONGEST_SECONDS * 1_000 + 10_000;
 
-    /** The least that a client rests that is told to wait. */
+    /** The minimum time that a client is assumed to sleep after a refused check. */
     static final long REST_MILLIS = 1_000;
 
     private static final long MAY_GO_ON = -1;
 
     static final HeldTime NONE = new HeldTime(0, 0, 0, MAY_GO_ON, 0);
 
-    /** With the next step, and the checks in it. */
+    /** Returns the throttled time after one more time step with the given numbers of refused and allowed checks. */
     HeldTime after(long stepMillis, long refused, long allowed) {
         if (refused == 0) {
             return allowed > 0 || silentMillis == MAY_GO_ON ? free() : silent(stepMillis);
@@ -47,7 +53,7 @@ record HeldTime(long millis, long longestMillis, long stretchMillis, long silent
         }
         long rest = Math.max(REST_MILLIS, stepMillis / (refused + allowed));
         long part = Math.min(stepMillis, refused * rest);
-        // One that was held goes on here, else it is held from here on.
+        // If the app was already waiting, the refused checks finish that wait. Otherwise they start a new wait.
         return silentMillis == MAY_GO_ON
                 ? free().held(part, MAY_GO_ON)
                 : held(part, MAY_GO_ON).free();

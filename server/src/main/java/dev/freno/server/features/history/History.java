@@ -21,24 +21,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes down how stores, hosts and apps are, once a second, and tells of it: by the second for an hour, in steps of ten seconds
- * for as long as is configured. Both are written as time passes, so that nothing has to be summed up later. Where there is a
- * directory, the story is there again after a restart; a process that is killed loses {@link #STORE_INTERVAL} at most, or a
- * minute once that is an hour ago.
+ * Records the metrics of stores and hosts and the checks of apps once a second, and answers queries about them. The
+ * last hour is kept at one-second resolution, and the configured retention period at ten-second resolution. Both are
+ * written continuously, so no downsampling is needed later. With a state directory, the history survives a restart. A
+ * killed process loses at most {@link #STORE_INTERVAL} of the one-second data and one minute of the ten-second data.
  *
- * <p>What gives way first where there is too much: of a block, the series that come last (there is room for {@link #MAX_METRICS}
- * metrics of stores, {@link #MAX_HOSTS} values of hosts and {@link #MAX_COUNTS} apps by store and reason); then the oldest blocks.
+ * <p>A block of history holds at most {@link #MAX_METRICS} series of store metrics, {@link #MAX_HOSTS} series of host
+ * values and {@link #MAX_COUNTS} series of check counts (by app, store and reason). Further series are dropped. When
+ * the files exceed their size limit, the oldest blocks are deleted.
  *
- * <p>Thread-safe. {@link #tell} reads files: not for event loops.
+ * <p>Thread-safe. {@link #tell} reads files, so it must not be called on an event loop.
  */
 public final class History implements AutoCloseable {
-    /** How often what is new goes to disk. */
+    /** Interval at which new history is written to disk. */
     static final Duration STORE_INTERVAL = Duration.ofSeconds(10);
 
-    /** What outlasts the hour that is known by the second is written less often: once in so many times. */
+    /** The ten-second history is written to disk only once for this many writes of the one-second history. */
     private static final int STORES_OF_ALL = 6;
 
-    /** A thread that comes late finds the worst of more than a second, which then is what each of them was; up to so many. */
+    /**
+     * Maximum number of seconds that a delayed sampling thread fills in. Each missed second gets the worst values of
+     * the whole delay.
+     */
     static final int MAX_LATE = 10;
 
     static final Duration BY_THE_SECOND = Duration.ofHours(1);
@@ -47,14 +51,15 @@ public final class History implements AutoCloseable {
     static final int MAX_HOSTS = 20_000;
     static final int MAX_COUNTS = 12_000;
 
-    /** How many bytes are kept with steps of a second, and with steps of ten. */
+    /** Disk limit in bytes for the one-second history. The next constant is the limit for the ten-second history. */
     static final long MAX_SECONDS_ON_DISK = 300_000_000;
 
     static final long MAX_TENS_ON_DISK = 600_000_000;
 
     /**
-     * How much faster than the monotonic clock the past can grow old. A wall clock that is days ahead for a minute makes freno delete ten
-     * minutes too much; after days without freno, what is too old goes little by little.
+     * The retention cutoff advances at most this many times as fast as the monotonic clock. So a wall clock that is
+     * days ahead for one minute deletes only ten minutes of history too early. After days of downtime, expired history
+     * is deleted gradually.
      */
     private static final int CATCHING_UP = 10;
 
@@ -64,7 +69,7 @@ public final class History implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
     private static final int SECOND = 1_000;
 
-    /** The steps in which all is known, in milliseconds. */
+    /** Step length of the long-term history, in milliseconds. */
     public static final int TEN_SECONDS = 10_000;
 
     private final Worker writer;
@@ -78,7 +83,10 @@ public final class History implements AutoCloseable {
     private long last = Long.MIN_VALUE;
     private long storedNanos;
 
-    /** The instant from which the age of blocks is counted. It follows the wall clock, but no faster than {@link #CATCHING_UP} allows. */
+    /**
+     * The time from which the age of history blocks is measured. It follows the wall clock, but no faster than
+     * {@link #CATCHING_UP} allows.
+     */
     private long presentMillis;
 
     private long presentNanos;
@@ -86,25 +94,25 @@ public final class History implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * Where the story comes from.
+     * The data sources that the history samples once a second.
      *
-     * @param stores what each store was like since the last call, as a single step
-     * @param checks hands over those that were counted since the last call
-     * @param leads whether this node leads
+     * @param stores supplies each store's worst values since the previous call, as a single time step
+     * @param checks reports the checks counted since the previous call
+     * @param leads whether this node is the leader
      */
     public record Sources(
             Supplier<Map<StoreKey, StoreSeries>> stores, Consumer<CheckCountConsumer> checks, BooleanSupplier leads) {}
 
     /**
-     * What somebody wants to know.
+     * Selects the part of the history to read.
      *
-     * @param store as {@code type/name} or {@code name}; null for all
-     * @param app only what this app asked, and nothing of the stores themselves; null for all there is
-     * @param hosts whether the values of each host are wanted, too, and all by the second as far as it is known. Without them an app's
-     *     stores come with their metrics, and the answer costs a small part
+     * @param store {@code type/name} or {@code name}; null for all stores
+     * @param app restricts the result to this app's checks; null for all apps and the stores' own data
+     * @param hosts whether to include per-host values and to use one-second resolution where available. If false, the
+     *     query is much cheaper, and a query for an app also returns the metrics of the app's stores
      */
     public record Query(@Nullable String store, @Nullable String app, Steps steps, boolean hosts) {
-        /** Whether it is about a store that these apps asked about. */
+        /** Returns whether the query selects a store, given the store's name and the apps that checked it. */
         boolean concerns(String name, Set<String> apps) {
             return (store == null || store.equals(name) || name.endsWith("/" + store))
                     && (app == null || apps.contains(app));
@@ -141,10 +149,10 @@ public final class History implements AutoCloseable {
     }
 
     /**
-     * Goes on with the story that is there.
+     * Starts recording, and continues any history that is already on disk.
      *
-     * @param directory where it is kept; null for nowhere but in memory
-     * @param kept how much of it, positive
+     * @param directory directory of the history files; null to keep the history in memory only
+     * @param kept retention period, positive
      */
     public static History start(
             Worker writer, Sources sources, Moments moments, @Nullable Path directory, Duration kept) {
@@ -166,7 +174,7 @@ public final class History implements AutoCloseable {
         }
     }
 
-    /** Right after a second is over. */
+    /** Schedules the next sample for the start of the next wall-clock second. */
     private void next() {
         long delay = SECOND - moments.now().epochMillis() % SECOND;
         writer.executeAfter(Duration.ofMillis(delay), () -> {
@@ -177,10 +185,11 @@ public final class History implements AutoCloseable {
         });
     }
 
-    /** Takes what has come together since the last call. For one thread. */
+    /** Records the values and checks collected since the previous call. Called by one thread only. */
     void tick(Moment now) {
         long over = Math.floorDiv(now.epochMillis(), SECOND) - 1;
-        // A clock that is put right by a little makes a second longer; one that is set back begins anew where it is.
+        // After a small backward clock correction, wait for the clock to catch up. After a large one, resume recording
+        // at the new time.
         if (over <= last && over > last - MAX_LATE) {
             return;
         }
@@ -234,12 +243,12 @@ public final class History implements AutoCloseable {
         }
     }
 
-    /** How much of the past there is at most. */
+    /** Returns the retention period of the history. */
     public Duration kept() {
         return kept;
     }
 
-    /** What this node knows. Reads files, for tens of milliseconds or more. */
+    /** Reads this node's local history. Reads files, which takes tens of milliseconds or more. */
     public Story tell(Query query) {
         Story answer = Story.empty(query.steps());
         long bySecond = query.hosts() ? seconds.beginning(TEN_SECONDS) : Long.MAX_VALUE;
@@ -250,7 +259,7 @@ public final class History implements AutoCloseable {
         return answer;
     }
 
-    /** Has the writer write what is not written yet; idempotent. */
+    /** Stops recording, and queues a final write of the unsaved history. Idempotent. */
     @Override
     public void close() {
         if (!isClosed) {

@@ -24,12 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files in a directory that nobody else reads, held by a lock for as long as this is open; or in memory, where there is no directory. A
- * file is written beside the one before and takes its place whole, so that a process that is killed leaves one or the other.
- * Thread-safe; one thread writes.
+ * The directory of history files, which is private to the owner and locked while open. Without a directory, the files
+ * are kept in memory. Each file is written under a temporary name and then renamed atomically, so a killed process
+ * leaves either the old or the new version. Thread-safe, but only one thread may write.
  */
 final class HistoryFiles implements AutoCloseable {
-    /** How many files that could not be read are kept for somebody to look at. */
+    /** Maximum number of damaged history files that are kept for inspection. */
     static final int MAX_ASIDE = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryFiles.class);
@@ -44,7 +44,7 @@ final class HistoryFiles implements AutoCloseable {
     private final @Nullable Path path;
     private final @Nullable FileChannel lock;
 
-    /** The files by name, where there is no directory. */
+    /** File contents by file name, used when no directory is configured. */
     private final Map<String, byte[]> memory = new ConcurrentHashMap<>();
 
     private HistoryFiles(@Nullable Path path, @Nullable FileChannel lock) {
@@ -57,9 +57,9 @@ final class HistoryFiles implements AutoCloseable {
     }
 
     /**
-     * Creates the directory where it is missing, and takes hold of it.
+     * Creates the history directory if necessary, and locks it.
      *
-     * @throws IOException if it cannot be used, or another process does
+     * @throws IOException if the directory is unusable, or locked by another process
      */
     static HistoryFiles in(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
@@ -100,7 +100,7 @@ final class HistoryFiles implements AutoCloseable {
         }
     }
 
-    /** Opens a file; fails where there is none. */
+    /** Opens a history file for reading, and throws {@link NoSuchFileException} if the file does not exist. */
     InputStream open(String name) throws IOException {
         if (path != null) {
             return Files.newInputStream(path.resolve(name));
@@ -118,7 +118,7 @@ final class HistoryFiles implements AutoCloseable {
                 : path.resolve(name).toFile().length();
     }
 
-    /** Has these bytes under a name, in place of those that were there. */
+    /** Creates or atomically replaces a history file. */
     void write(String name, byte[] bytes) throws IOException {
         if (path == null) {
             memory.put(name, bytes);
@@ -141,7 +141,7 @@ final class HistoryFiles implements AutoCloseable {
         }
     }
 
-    /** Keeps what cannot be read out of the way. */
+    /** Renames an unreadable history file to {@code *.damaged}, so that queries no longer read it. */
     void setAside(String name) {
         memory.remove(name);
         try {
@@ -163,7 +163,7 @@ final class HistoryFiles implements AutoCloseable {
         return path == null ? "memory" : path.toString();
     }
 
-    /** Lets go of the directory. */
+    /** Releases the lock on the history directory. */
     @Override
     public void close() {
         try {

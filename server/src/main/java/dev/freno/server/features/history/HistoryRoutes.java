@@ -34,20 +34,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stores and apps were like before now, as all nodes of the group together know it: as JSON, or as a table with a line for
- * each step.
+ * HTTP routes that return the history of a store or an app, merged from all nodes of the group. The response is JSON,
+ * or CSV with one row for each time step.
  */
 public final class HistoryRoutes {
     private static final int STORE_POINTS = 300;
     private static final int APP_POINTS = 120;
     private static final CharSequence BYTES = "application/octet-stream";
-    /** So many stores are named in a sentence. */
+    /** Maximum number of existing stores listed in the error message for an unknown store. */
     private static final int MAX_NAMED = 3;
 
-    /** What is no longer than this is told to everybody at once: the page asks so for each app that is in sight. */
+    /**
+     * History queries up to this length are exempt from the concurrency limit, because the web page sends one for each
+     * visible app.
+     */
     private static final Duration SHORT = Duration.ofHours(3);
 
-    /** So many clients at a time are told of more. */
+    /** Maximum number of concurrent history queries for ranges longer than {@link #SHORT}. */
     private static final int MAX_LONG = 4;
 
     private final Semaphore room = new Semaphore(MAX_LONG);
@@ -55,13 +58,13 @@ public final class HistoryRoutes {
     private final @Nullable History history;
     private final RouteTable routes;
 
-    /** Answers a question that all nodes are asked. */
+    /** Builds the HTTP response to a history query that runs on all nodes. */
     @FunctionalInterface
     interface Answerer {
         Answer answer(GroupPast past) throws Rejected;
     }
 
-    /** @param history null where none is kept */
+    /** @param history null if the history is disabled */
     HistoryRoutes(NodeParts node, @Nullable History history, RouteTable routes) {
         this.history = history;
         this.node = node;
@@ -78,7 +81,7 @@ public final class HistoryRoutes {
             if (!asTable) {
                 replay(past, name, live, List.of(tally));
             }
-            // The whole answer can be large: it comes last, so that it is not in memory for long.
+            // The full-resolution result can be large, so fetch it last, to keep it in memory only briefly.
             return past.ask(merged -> {
                 if (live == null && !merged.story().stores().containsKey(name)) {
                     throw noStore(name);
@@ -108,7 +111,7 @@ public final class HistoryRoutes {
         });
     }
 
-    /** Writes for how long an app was held, and because of which hosts. */
+    /** Writes an app's throttled time, and the hosts that caused the throttling, as JSON fields. */
     static JsonWriter putHeld(JsonWriter json, @Nullable HeldApp held) {
         return json.put("HeldMillis", held == null ? 0 : held.millis())
                 .put("LongestMillis", held == null ? 0 : held.longestMillis())
@@ -156,9 +159,10 @@ public final class HistoryRoutes {
     }
 
     /**
-     * Has a client's question answered by all nodes, and that of another node by what this one knows.
+     * Handles a history request. A client gets the merged history of all nodes, and another node gets only this node's
+     * local history.
      *
-     * @param usualPoints into how many steps the time is divided where the client does not say
+     * @param usualPoints number of time steps if the request has no {@code points} parameter
      */
     Answer answer(
             Call call, String path, @Nullable String store, @Nullable String app, int usualPoints, Answerer answerer)
@@ -200,7 +204,9 @@ public final class HistoryRoutes {
         }
     }
 
-    /** Has what was with a store added up. */
+    /**
+     * Replays the history of one store into the given tallies of throttled time, and returns the gaps in the history.
+     */
     static List<Merge.Missing> replay(GroupPast past, String name, @Nullable LiveStore live, List<HeldApps> tallies)
             throws Rejected {
         Set<String> watched = watched(live);
@@ -211,13 +217,13 @@ public final class HistoryRoutes {
         });
     }
 
-    /** The same of all stores that there are in the answers. */
+    /** Replays the history of all stores that match the query, into one tally of throttled time for each store. */
     List<Merge.Missing> replayAll(GroupPast past, int pieceSteps, Map<String, HeldApps> tallies) throws Rejected {
         Map<String, Set<String>> watched = new HashMap<>();
         node.stores().all().forEach(store -> watched.put(store.key().toString(), watched(store)));
         return past.replay(pieceSteps, story -> {
             story.stores().keySet().forEach(name -> tallies.computeIfAbsent(name, added -> past.tally(null)));
-            // One that is silent in a piece may still hold those that wait.
+            // Also update stores that have no data in this batch, because apps may still be waiting for them.
             tallies.forEach((name, tally) -> {
                 StoreSeries series = story.of(name);
                 series.watches(watched.getOrDefault(name, Set.of()));
@@ -226,21 +232,21 @@ public final class HistoryRoutes {
         });
     }
 
-    /** Has something to tell of each step: a list in JSON, a column in a table. */
+    /** One value for each time step, rendered as a JSON array or as a CSV column. */
     private record Series(String key, String column, IntFunction<@Nullable Object> at) {}
 
-    /** What all nodes know of a stretch of time, whose end may be within the last step. */
+    /** Renders the merged history of all nodes as JSON or CSV. {@code toMillis} may lie within the last time step. */
     private record GroupStory(Merge.Merged merged, long toMillis) {
         private Steps steps() {
             return merged.story().steps();
         }
 
         /**
-         * A store with its hosts and apps.
+         * Renders the history of one store, with its hosts and apps, as JSON.
          *
-         * @param tally of the apps that were held
-         * @param specs of its metrics as they are now; they know the units
-         * @param zone of those who read the summary
+         * @param tally the throttled time of the store's apps
+         * @param specs the store's currently configured metrics, which provide the units
+         * @param zone time zone for the summary text
          */
         Answer store(String name, StoreSeries store, HeldApps tally, List<MetricSpec> specs, ZoneId zone) {
             String shortName = name.substring(name.indexOf('/') + 1);
@@ -297,7 +303,7 @@ public final class HistoryRoutes {
             return csv.answer();
         }
 
-        /** The checks of an app on each store. */
+        /** Renders the history of one app's checks on each store as JSON. */
         Answer app(String app, Map<String, HeldApps> tallies) {
             JsonWriter json = put(begin("App", app), times()).openArray("Stores");
             merged.story().stores().forEach((name, store) -> {
@@ -322,7 +328,10 @@ public final class HistoryRoutes {
             return csv.answer();
         }
 
-        /** Adds a line for each step: its time, what is the same in all of them, and the columns. */
+        /**
+         * Adds one CSV row for each time step: the timestamp, the cells that are equal in all rows, and the series'
+         * values.
+         */
         private void addLines(Csv csv, List<String> same, List<Series> columns) {
             for (int i = 0; i < steps().count(); i++) {
                 List<@Nullable Object> line = new ArrayList<>();
@@ -339,7 +348,9 @@ public final class HistoryRoutes {
             return new Series("Times", "", steps()::at);
         }
 
-        /** The worst finding of each step; of steps without one nothing is known. */
+        /**
+         * Returns the output series of one metric: the worst finding of each time step, or null for steps without data.
+         */
         private static List<Series> metric(String name, @Nullable Finding[] findings) {
             return List.of(
                     series("Values", name, findings, finding -> value(finding, finding.value())),
@@ -369,7 +380,7 @@ public final class HistoryRoutes {
             return Double.isNaN(value) ? null : (Double) StoreSeries.shown(value);
         }
 
-        /** By whom the checks of an app were answered. */
+        /** Splits an app's check counts into three series: allowed, refused by a rule, and refused by the store. */
         private List<Series> checks(Map<Reason, int[]> checks) {
             return List.of(
                     counts("Allowed", "", checks, CheckAnswer.ALLOWED),
@@ -408,7 +419,7 @@ public final class HistoryRoutes {
         }
     }
 
-    /** With who might know more. */
+    /** Completes a JSON response with the list of gaps in the history, each with the node that might have the data. */
     static Answer end(JsonWriter json, List<Merge.Missing> unknown) {
         json.openArray("Missing");
         for (Merge.Missing missing : unknown) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How everything was before now. */
+/** The feature that records the history of stores, hosts and apps, and serves it over HTTP. */
 public final class HistoryType implements FeatureType {
     @Override
     public Feature make(Node node) {
@@ -31,13 +31,13 @@ public final class HistoryType implements FeatureType {
     private static final class HistoryFeature implements Feature {
         private static final Logger LOG = LoggerFactory.getLogger(HistoryFeature.class);
 
-        /** A disk that hangs must not keep the node from ending. */
+        /** Time limit for the final writes at shutdown, so that a hung disk cannot keep the node from exiting. */
         private static final Duration LAST_WRITES = Duration.ofSeconds(2);
 
         private final NodeParts node;
         private final Worker writer;
         private final boolean isKept;
-        /** Of the stores that are served, and of those that are about to be. */
+        /** One sampler for each store that is served, or is about to be served after a reload. */
         private final Map<LiveStore, StoreSampler> samplers = Collections.synchronizedMap(new WeakHashMap<>());
 
         private @Nullable History history;
@@ -67,7 +67,7 @@ public final class HistoryType implements FeatureType {
             return samples;
         }
 
-        /** The routes are there in any case, to say that nothing is kept. */
+        /** Registers the routes even if the history is disabled, so that requests get an explanatory error. */
         @Override
         public void addRoutes(RouteTable routes) {
             Path state = node.config().stateDirectory();
@@ -88,7 +88,10 @@ public final class HistoryType implements FeatureType {
             routes.waiting("/what-if/:storeType/:storeName", OBSERVE, held::whatIf);
         }
 
-        /** Stores that are not asked any more look worse than they are. */
+        /**
+         * Stops recording first, because stores that are no longer probed during shutdown would be recorded as
+         * unhealthy.
+         */
         @Override
         public void stop() {
             if (history != null) {

@@ -8,40 +8,44 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes one story of what several nodes saw. Only a node that leads asks the hosts all the time, so what it saw while it led is what
- * stores were like; where nobody led, the worst that any node saw is. Checks are counted by the node that answered them, so
- * they add up. Pure.
+ * Merges the histories of several nodes into one. Only the leader probes the hosts continuously, so each time step
+ * takes the values of the node that was leader then. For steps without a leader, the worst value of any node is used.
+ * Check counts are summed, because each check is counted only by the node that answered it. Pure.
  */
 public final class Merge {
-    /** A change of leader takes a moment in which nobody leads, and the newest second is still to come: that is nothing missing. */
+    /**
+     * Shorter gaps in the history are not reported: every leader change causes one, and the latest second is not
+     * recorded yet.
+     */
     static final Duration MOMENT = Duration.ofSeconds(5);
 
     private Merge() {}
 
-    /** What a node told, this one among them. */
+    /** The history reported by one node, which may be this node. */
     public record NodeStory(String node, Story story) {}
 
     /**
-     * What nobody knows, though a node might. Before the first record of any node there was no group, and nothing is missing.
+     * A gap in the merged history, and a node that might have had the data. Time before the first record of any node is
+     * no gap if all nodes responded, because the group did not exist yet.
      *
      * <p>Immutable.
      */
     public record Missing(String node, Span span, String why) {}
 
     /**
-     * The story of all nodes.
+     * The merged history of all nodes.
      *
-     * @param story what is known
-     * @param missing what is not, by time
+     * @param story the recorded data
+     * @param missing the gaps, in chronological order
      */
     public record Merged(Story story, List<Missing> missing) {}
 
     /**
-     * One story.
+     * Merges the histories of the nodes that responded.
      *
-     * @param told by one or more nodes, all with the same steps
-     * @param silent those that told nothing, and why: what follows their names in a sentence
-     * @param toMillis the end of what was asked for, which may be within the last step
+     * @param told the histories of one or more nodes, all with the same time steps
+     * @param silent the nodes that did not respond, each with the reason as a phrase that follows the node's name
+     * @param toMillis end of the requested range, which may lie within the last step
      */
     public static Merged of(List<NodeStory> told, Map<String, String> silent, long toMillis) {
         Steps steps = told.getFirst().story().steps();

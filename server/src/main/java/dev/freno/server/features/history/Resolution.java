@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The history in steps of one length: a block that grows in memory, and a file for each one before it. {@link #add}, {@link #store} and
- * {@link #forgetBefore} are for one thread; asking is thread-safe.
+ * The history at one resolution (one second or ten seconds): the current block in memory, and one file for each block.
+ * {@link #add}, {@link #store} and {@link #forgetBefore} must be called by one thread. Queries are thread-safe.
  */
 final class Resolution {
-    /** How many blocks wait in memory while the disk takes none. */
+    /** Maximum number of history blocks kept in memory while writes to disk fail. */
     static final int MAX_UNSTORED = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(Resolution.class);
@@ -34,17 +34,20 @@ final class Resolution {
     private final long maxBytes;
     private final HistoryFiles files;
 
-    /** By id: the block that grows is the last one; those before it could not be stored yet. */
+    /**
+     * History blocks in memory, by id. The last block is still growing, and any earlier blocks await their final write.
+     */
     private final SequencedMap<Long, Story> unstored = new LinkedHashMap<>();
 
     private volatile boolean isNewerSaid;
 
     /**
-     * Goes on with what is in the files.
+     * Opens the history at one resolution, and continues any existing files.
      *
-     * @param name what the names of its files begin with; their ids follow: the instant at which a block begins, or one soon after that
-     * @param rooms for the series of each block
-     * @param maxBytes of all files; when there are more, the oldest go
+     * @param name prefix of the file names. The block's id follows: its start in epoch milliseconds, or slightly more
+     *     if that id is taken
+     * @param rooms supplies the limit on time series for each new block
+     * @param maxBytes limit on the total size of the files, above which the oldest files are deleted
      */
     Resolution(String name, int stepMillis, int stepsOfBlock, Supplier<Room> rooms, long maxBytes, HistoryFiles files) {
         this.name = name;
@@ -60,7 +63,7 @@ final class Resolution {
         return name + "-" + id;
     }
 
-    /** The ids of all files, the oldest first. */
+    /** Returns the ids of all history blocks on disk, oldest first. */
     private List<Long> stored() {
         return files.names().stream()
                 .map(names::matcher)
@@ -70,12 +73,17 @@ final class Resolution {
                 .toList();
     }
 
-    /** Blocks end at whole multiples of their length, whenever the node was started. */
+    /**
+     * Returns the end time of a block. Blocks end at multiples of the block length, regardless of when the node
+     * started.
+     */
     private long endOf(long id) {
         return Math.floorDiv(id, blockMillis) * blockMillis + blockMillis;
     }
 
-    /** Adds a sample, which may reach into the next block. */
+    /**
+     * Adds a sample to the current history block, and starts a new block if the sample extends past the block's end.
+     */
     synchronized void add(Story sample) {
         long from = sample.steps().fromMillis();
         while (from < sample.steps().toMillis()) {
@@ -95,7 +103,7 @@ final class Resolution {
         long from = Math.floorDiv(millis, stepMillis) * stepMillis;
         long id = from;
         while (unstored.containsKey(id) || files.size(file(id)) > 0) {
-            id++; // The clock was set back, or this is the second in which the node was started again.
+            id++; // the id is taken: the clock was set back, or the node restarted within this time step
         }
         Steps steps = new Steps(from, stepMillis, Math.toIntExact((endOf(from) - from) / stepMillis));
         Story block = new Story(steps, Spans.NONE, Spans.NONE, rooms.get());
@@ -103,7 +111,7 @@ final class Resolution {
         return block;
     }
 
-    /** Stores all that was added. */
+    /** Writes all history blocks in memory to disk, and keeps only the current block in memory. */
     void store() throws IOException {
         for (Map.Entry<Long, Story> block : List.copyOf(unstored.entrySet())) {
             files.write(file(block.getKey()), BlockBytes.write(block.getValue()));
@@ -115,7 +123,7 @@ final class Resolution {
         }
     }
 
-    /** Forgets blocks that are over by an instant, and the oldest ones where there are too many bytes. */
+    /** Deletes history files that end by the given time, and the oldest files beyond the size limit. */
     void forgetBefore(long millis) {
         long bytes = 0;
         for (long id : stored().reversed()) {
@@ -126,13 +134,16 @@ final class Resolution {
         }
     }
 
-    /** When the newest file begins; the other value if there is none. */
+    /** Returns the start time of the newest history file, or {@code otherwise} if there are no files. */
     long newest(long otherwise) {
         List<Long> ids = stored();
         return ids.isEmpty() ? otherwise : ids.getLast();
     }
 
-    /** When the oldest step begins that is known, at a whole multiple of a number of milliseconds; {@link Long#MAX_VALUE} for none. */
+    /**
+     * Returns the start of the oldest history block, rounded up to a multiple of {@code unit} milliseconds, or
+     * {@link Long#MAX_VALUE} if there is no block.
+     */
     synchronized long beginning(long unit) {
         return Stream.concat(stored().stream(), unstored.keySet().stream())
                 .mapToLong(id -> Math.ceilDiv(id, unit) * unit)
@@ -140,7 +151,7 @@ final class Resolution {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Adds all that is known of a stretch of time to the answer to a question. Reads files. */
+    /** Adds the history of a time range, from memory and from files, to the result of a query. */
     void tell(History.Query query, Story answer, long fromMillis, long toMillis) {
         List<Long> inFiles;
         synchronized (this) {
@@ -156,22 +167,24 @@ final class Resolution {
         }
     }
 
-    /** Adds nothing where the file had to go meanwhile, or turns out to be damaged: then it is set aside. */
+    /**
+     * Adds one history file to a query result. A deleted file is skipped, and a damaged file is skipped and set aside.
+     */
     private void addStored(long id, History.Query query, Story answer, long fromMillis, long toMillis) {
         String file = file(id);
-        long size = files.size(file); // before it is opened: it may be deleted at any moment
+        long size = files.size(file); // read the size first, because the file may be deleted at any moment
         try (InputStream in = files.open(file)) {
             Story block = BlockBytes.read(in, size, query, History.roomOfABlock());
             answer.add(block.about(query), fromMillis, toMillis);
         } catch (NoSuchFileException e) {
-            // What is gone is not told.
+            // The file has expired and was deleted after the directory was listed.
         } catch (BlockBytes.NewerVersionException e) {
             if (!isNewerSaid) {
                 isNewerSaid = true;
                 LOG.warn("{} of the history in {} is left out, as are others like it: {}", file, files, e.getMessage());
             }
         } catch (FileSystemException e) {
-            // It may be whole, and be read the next time.
+            // The file may be intact, so leave it in place for the next query.
             LOG.warn("{} of the history cannot be opened: {}", file, e.toString());
         } catch (IOException | RuntimeException e) {
             LOG.warn("{} of the history in {} cannot be read and is set aside: {}", file, files, e.toString());

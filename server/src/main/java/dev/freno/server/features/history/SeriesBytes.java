@@ -26,18 +26,21 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The series of one store as compressed bytes, the same on disk and between nodes:
+ * The compressed binary format of one store's time series, used both on disk and between nodes.
  *
  * <pre>
- * metrics | of each: name, then of all steps the reasons, the hosts, the values, the thresholds, the loads
- * hosts   | of each: name, metric, values
- * counts  | of each: app, reason, counts
+ * metric count      | for each: name, then the reasons, hosts, values, thresholds and loads of all steps
+ * host series count | for each: host, metric, values
+ * check series count | for each: app, reason, counts
  * </pre>
  */
 final class SeriesBytes {
     private static final int BUFFER = 8 << 10;
 
-    /** Thirteen binary digits are four decimal ones; the rest of a measured value is noise that takes room. */
+    /**
+     * The ten low mantissa bits of a float, which are rounded away for better compression. The remaining 13 bits give
+     * about four decimal digits.
+     */
     private static final int NOISE = 0x3ff;
 
     private static final Map<String, Reason> REASONS =
@@ -46,9 +49,9 @@ final class SeriesBytes {
     private SeriesBytes() {}
 
     /**
-     * Writes them.
+     * Encodes and compresses the time series of one store.
      *
-     * @param deflater to be used for one store after the other; it takes memory outside of the heap, until its {@code end}
+     * @param deflater reused for one store after another, because it holds off-heap memory until {@code end} is called
      */
     static byte[] write(StoreSeries series, Deflater deflater) throws IOException {
         deflater.reset();
@@ -107,9 +110,10 @@ final class SeriesBytes {
     }
 
     /**
-     * Reads them, and trusts none of it. What has a reason that only a later freno knows is left out.
+     * Decodes the time series of one store from untrusted bytes. Data with a check reason that only a newer freno
+     * defines is skipped.
      *
-     * @param room for so many series; further ones are left out
+     * @param room limits the number of time series; further series are skipped
      * @throws IOException if the bytes are damaged
      */
     static StoreSeries read(byte[] bytes, int steps, Room room) throws IOException {
@@ -134,7 +138,7 @@ final class SeriesBytes {
                     }
                 }
             }
-            if (in.read() >= 0) { // only at the end is it found out whether the sum is right
+            if (in.read() >= 0) { // the checksum is verified only at the end of the compressed stream
                 throw new IOException("there is more than was written");
             }
         } catch (IllegalArgumentException e) {
@@ -158,16 +162,20 @@ final class SeriesBytes {
                     ? null
                     : keys.computeIfAbsent(host, text -> InstanceKey.parse(text, InstanceKey.NO_PORT));
             if (reason != null) {
-                // Loads are shown rounded up: the bits that a block lacks would add a thousandth.
+                // Round the load to three decimals. Loads are displayed rounded up, so the storage error would
+                // otherwise add 0.001.
                 double load = Math.rint(loads[i] * 1_000.0) / 1_000;
                 series.add(i, new Finding(metric, reason, values[i], thresholds[i], key, 0, null, load));
             }
         }
     }
 
-    /** Knows texts that come again and again: each stands where it is first used, after that its number does. */
+    /**
+     * An output stream with dictionary encoding: a string is written in full at its first use, and later only as an
+     * index.
+     */
     static final class Output extends DataOutputStream {
-        /** In place of a number, where there is no text. */
+        /** The dictionary index that stands for a null string. */
         private static final int NONE = 0xffff;
 
         private final Map<String, Integer> numbers = new HashMap<>();
@@ -190,7 +198,7 @@ final class SeriesBytes {
         }
     }
 
-    /** Reads what {@link Output} wrote. */
+    /** An input stream that decodes the dictionary-encoded strings of {@link Output}. */
     static final class Input extends DataInputStream {
         private final List<String> texts = new ArrayList<>();
 

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Stretches of time that do not touch, in their order.
+ * A sorted set of time ranges that neither overlap nor touch.
  *
  * <p>Immutable.
  */
@@ -13,7 +13,7 @@ public record Spans(List<Span> all) {
     public static final Spans NONE = new Spans(List.of());
 
     /**
-     * From an instant on until before another, milliseconds since 1970.
+     * A time range in epoch milliseconds, with an inclusive start and an exclusive end.
      *
      * <p>Immutable.
      */
@@ -27,7 +27,7 @@ public record Spans(List<Span> all) {
         return from < to ? new Spans(List.of(new Span(from, to))) : NONE;
     }
 
-    /** Those in any order, which may overlap. */
+    /** Returns the union of time ranges, which may be unsorted and may overlap. */
     static Spans union(List<Span> spans) {
         List<Span> joined = new ArrayList<>();
         for (Span span : spans.stream()
@@ -49,7 +49,7 @@ public record Spans(List<Span> all) {
         return union(both);
     }
 
-    /** What of these is not among others. */
+    /** Returns the parts of these time ranges that {@code others} does not cover. */
     Spans minus(Spans others) {
         List<Span> left = new ArrayList<>();
         int next = 0;

@@ -1,16 +1,16 @@
 package dev.freno.server.features.history;
 
 /**
- * An axis of time, in steps of equal length.
+ * A time axis divided into steps of equal length.
  *
  * <p>Immutable.
  *
- * @param fromMillis where the first step begins, milliseconds since 1970
- * @param stepMillis how long each is, positive
- * @param count how many there are, 1 or more
+ * @param fromMillis start of the first step, in epoch milliseconds
+ * @param stepMillis length of each step, positive
+ * @param count number of steps, at least 1
  */
 public record Steps(long fromMillis, long stepMillis, int count) {
-    /** The most points that somebody can ask for. */
+    /** Maximum number of time steps that a history request may ask for. */
     public static final int MAX_POINTS = 1_000;
 
     private static final int SECOND = 1_000;
@@ -21,7 +21,7 @@ public record Steps(long fromMillis, long stepMillis, int count) {
         }
     }
 
-    /** Steps of whole seconds that cover a stretch of time, at most so many. */
+    /** Divides a time range into at most {@code points} steps, each a whole number of seconds long. */
     public static Steps covering(long fromMillis, long toMillis, int points) {
         long from = Math.floorDiv(fromMillis, SECOND);
         long seconds = Math.max(1, Math.ceilDiv(toMillis, SECOND) - from);
@@ -29,17 +29,17 @@ public record Steps(long fromMillis, long stepMillis, int count) {
         return new Steps(from * SECOND, step * SECOND, Math.toIntExact(Math.ceilDiv(seconds, step)));
     }
 
-    /** When a step begins. */
+    /** Returns the start of a time step in epoch milliseconds. */
     public long at(int step) {
         return fromMillis + step * stepMillis;
     }
 
-    /** When the last one is over. */
+    /** Returns the end of the last time step in epoch milliseconds. */
     public long toMillis() {
         return at(count);
     }
 
-    /** The step in which an instant lies; the nearest one where there is none. */
+    /** Returns the index of the step that contains a time, or of the nearest step if the time is outside the axis. */
     int nearest(long millis) {
         return Math.clamp(Math.floorDiv(millis - fromMillis, stepMillis), 0, count - 1);
     }

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Remembers the worst of a store until the next sample is taken. It is told of each change, since what lasts for less than a second
- * would else be missed. Thread-safe.
+ * Tracks a store's worst values between two history samples. The sampler listens to every change, because polling would
+ * miss spikes shorter than a second. Thread-safe.
  */
 final class StoreSampler implements StoreListener {
     private final StoreSpec spec;
     private final Map<HostMetric, Float> newest = new HashMap<>();
-    /** What a check finds at present. */
+    /** The current finding for each of the store's metrics, as a check would see it. */
     private List<Finding> present = List.of();
 
     private StoreSeries worst = StoreSeries.ofOneStep();
@@ -52,7 +52,10 @@ final class StoreSampler implements StoreListener {
         findings.forEach(finding -> worst.add(0, finding));
     }
 
-    /** The worst since the last call, as a single step. What a check finds at present also is the first of what comes. */
+    /**
+     * Returns the store's worst values since the previous call, as a single time step. The next sample starts from the
+     * current values.
+     */
     synchronized StoreSeries take() {
         observe(present);
         StoreSeries taken = worst;

@@ -14,11 +14,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is known of one store in a stretch of time: its metrics, its hosts, and the checks of the apps that asked about it.
- * For one thread at a time.
+ * The time series of one store: its metrics, the values of its hosts, and the check counts of its apps. Not
+ * thread-safe.
  */
 public final class StoreSeries {
-    /** Values are stored as {@code float}; what is higher is shown as this. */
+    /** Values are stored as {@code float}, so larger values are capped at this limit. */
     static final double MAX_VALUE = 1e38;
 
     private static final MathContext DIGITS = new MathContext(4);
@@ -30,21 +30,24 @@ public final class StoreSeries {
     private final Map<String, Map<Reason, int[]>> apps = new LinkedHashMap<>();
     private Set<String> watched = Set.of();
 
-    /** A metric of one host. */
+    /** Identifies one metric of one host. */
     public record HostMetric(InstanceKey host, String metric) {}
 
-    /** How many series there may still be, for all stores of a block or an answer. Those that begin when it is used up are left out. */
+    /**
+     * The number of time series that may still be created, shared by all stores of a history block or query result.
+     * Once the budget is used up, new series are dropped.
+     */
     static final class Room {
         private int metrics;
         private int hosts;
         private int counts;
 
         /**
-         * Room for so many series.
+         * Creates a budget with a limit for each kind of time series.
          *
-         * @param metrics of stores
-         * @param hosts the values of hosts, each for one metric
-         * @param counts the checks of apps, each for one store and reason
+         * @param metrics maximum number of series of store metrics
+         * @param hosts maximum number of series of host values, one for each host and metric
+         * @param counts maximum number of series of check counts, one for each app, store and reason
          */
         Room(int metrics, int hosts, int counts) {
             this.metrics = metrics;
@@ -52,7 +55,7 @@ public final class StoreSeries {
             this.counts = counts;
         }
 
-        /** For what is bounded by those who fill it. */
+        /** Returns an unlimited budget of time series, for data whose size is already limited by its source. */
         static Room unlimited() {
             return new Room(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
         }
@@ -67,35 +70,38 @@ public final class StoreSeries {
         return new StoreSeries(1, Room.unlimited());
     }
 
-    /** By name, in the order of the store's metrics: the worst finding of each step, null where nothing is known. */
+    /**
+     * Returns each metric's worst finding in each time step, or null for steps without data. The map is keyed by metric
+     * name, in the store's order.
+     */
     public Map<String, @Nullable Finding[]> metrics() {
         return Collections.unmodifiableMap(metrics);
     }
 
-    /** The highest value of each step, NaN where there was none. */
+    /** Returns the highest value of each host and metric in each time step, or NaN for steps without a value. */
     public Map<HostMetric, float[]> hosts() {
         return Collections.unmodifiableMap(hosts);
     }
 
-    /** How many checks of each app were answered for which reason in each step. */
+    /** Returns the number of checks in each time step, by app and by the reason of the answer. */
     public Map<String, Map<Reason, int[]>> apps() {
         return Collections.unmodifiableMap(apps);
     }
 
-    /** Says which metrics are watched only, and never refuse writes. */
+    /** Sets the names of the watch-only metrics, which never refuse writes. */
     public void watches(Set<String> names) {
         watched = Set.copyOf(names);
     }
 
-    /** The worst finding of all metrics that can refuse writes in a step, null where nothing is known. */
+    /** Returns the worst finding in a time step among the metrics that can refuse writes, or null without data. */
     @Nullable Finding worst(int step) {
         return worst(step, "");
     }
 
     /**
-     * The same without one of them.
+     * Returns the worst finding in a time step among the metrics that can refuse writes, ignoring one metric.
      *
-     * @param but its name; empty for none
+     * @param but name of the metric to ignore; empty to ignore none
      */
     @Nullable Finding worst(int step, String but) {
         Finding worst = null;
@@ -109,8 +115,9 @@ public final class StoreSeries {
     }
 
     /**
-     * Whether the first one is worse. No value is worse than any value, and a value that is nearer to its threshold, or further
-     * above it, is worse. That there is none yet says nothing about the store, so that all else counts more.
+     * Returns whether the first finding is worse than the second. A missing value is worse than any measured value, and
+     * measured values are compared by load (value relative to threshold). {@code NOT_COLLECTED_YET} ranks below every
+     * other finding, because it shows nothing about the store's health.
      */
     static boolean isWorse(@Nullable Finding one, @Nullable Finding other) {
         if (one == null || other == null) {
@@ -124,12 +131,12 @@ public final class StoreSeries {
                 : other.reason().hasValue();
     }
 
-    /** Whether a store refused writes for this; one of which nothing is known yet has not begun. */
+    /** Returns whether a finding counts as a refusal of writes. {@code NOT_COLLECTED_YET} at startup does not count. */
     static boolean refuses(@Nullable Finding finding) {
         return finding != null && finding.reason() != Reason.OK && finding.reason() != Reason.NOT_COLLECTED_YET;
     }
 
-    /** A value with as many digits as are kept of it. */
+    /** Rounds a value to the four significant digits that the history stores. */
     public static double shown(double value) {
         return Double.isNaN(value)
                 ? value
@@ -141,9 +148,9 @@ public final class StoreSeries {
     }
 
     /**
-     * Only the checks of one app.
+     * Returns a view of this store's time series with the checks of only one app, and without host values.
      *
-     * @param withMetrics whether also how the store was
+     * @param withMetrics whether to include the store's metrics
      */
     StoreSeries ofApp(String app, boolean withMetrics) {
         StoreSeries only = new StoreSeries(steps, room);
@@ -157,7 +164,7 @@ public final class StoreSeries {
         return only;
     }
 
-    /** Adds a finding if it is worse than what is there. */
+    /** Records a metric's finding for a time step, unless the step already has a finding that is at least as bad. */
     void add(int step, Finding finding) {
         @Nullable Finding[] known = metrics.get(finding.metric());
         if (known == null && room.metrics > 0) {
@@ -170,7 +177,7 @@ public final class StoreSeries {
         }
     }
 
-    /** Adds the value of a host if it is higher than what is there. */
+    /** Records a host's value for a time step, unless the step already has a higher value. */
     void add(int step, HostMetric host, float value) {
         float[] known = hosts.get(host);
         if (known == null && room.hosts > 0) {
@@ -184,7 +191,7 @@ public final class StoreSeries {
         }
     }
 
-    /** Adds checks of an app that were answered for a reason. */
+    /** Adds to the number of an app's checks that were answered with the given reason in a time step. */
     void add(int step, String app, Reason reason, long checks) {
         Map<Reason, int[]> ofApp = apps.get(app);
         int[] known = ofApp == null ? null : ofApp.get(reason);
@@ -198,7 +205,7 @@ public final class StoreSeries {
         }
     }
 
-    /** Adds the metrics and hosts of another series at one of its steps. */
+    /** Merges the metric findings and host values of step {@code from} of another series into a step of this series. */
     void addValues(int step, StoreSeries other, int from) {
         for (@Nullable Finding[] findings : other.metrics.values()) {
             Finding finding = findings[from];
@@ -213,7 +220,10 @@ public final class StoreSeries {
         });
     }
 
-    /** Adds the checks of another series at one of its steps, spread over so many steps of this one. */
+    /**
+     * Distributes the check counts of step {@code from} of another series evenly over {@code count} steps of this
+     * series.
+     */
     void addChecks(int first, int count, StoreSeries other, int from) {
         other.apps.forEach((app, reasons) -> reasons.forEach((reason, counts) -> {
             long checks = counts[from];

@@ -16,14 +16,14 @@ import java.util.TreeMap;
 import java.util.zip.Deflater;
 
 /**
- * What one node knows of a stretch of time: how stores, hosts and apps were, and when the node ran and led. The sample of a second, a block
- * on disk and the answer to a question are all of this form, and only their steps differ. For one thread at a time.
+ * The history of a time range: the time series of stores, hosts and apps, and when the node was running and was leader.
+ * One-second samples, blocks on disk and query results all use this class, with different time steps. Not thread-safe.
  */
 public final class Story {
-    /** Under this name stands what apps asked about stores that are not configured. */
+    /** The store name under which checks of stores that are not configured are recorded. */
     static final String UNKNOWN = "unknown";
 
-    private static final int MAGIC = 0x66687331; // fhs1
+    private static final int MAGIC = 0x66687331; // "fhs1" in ASCII
     private static final int MAX_SPANS = 100_000;
 
     private final Steps steps;
@@ -32,7 +32,6 @@ public final class Story {
     private Spans seen;
     private Spans led;
 
-    /** Knows no store yet. */
     Story(Steps steps, Spans seen, Spans led, Room room) {
         this.steps = steps;
         this.seen = seen;
@@ -40,12 +39,15 @@ public final class Story {
         this.room = room;
     }
 
-    /** An answer that knows nothing yet. */
+    /** Creates an empty result for a history query. */
     static Story empty(Steps steps) {
         return new Story(steps, Spans.NONE, Spans.NONE, roomOfAnAnswer(steps));
     }
 
-    /** The fewer steps, the more series: all take about as much memory. */
+    /**
+     * Returns the limit on time series for a query result. Fewer steps allow more series, so memory use stays about
+     * equal.
+     */
     static Room roomOfAnAnswer(Steps steps) {
         double more = Math.max(1, (double) Steps.MAX_POINTS / steps.count());
         return new Room(
@@ -53,37 +55,37 @@ public final class Story {
                         Math.min(1_200 * more, History.MAX_COUNTS));
     }
 
-    /** The axis of all series. */
+    /** Returns the time axis that all series share. */
     public Steps steps() {
         return steps;
     }
 
-    /** When the node ran. */
+    /** Returns the time ranges in which the node was running. */
     Spans seen() {
         return seen;
     }
 
-    /** When it led. */
+    /** Returns the time ranges in which the node was the leader. */
     Spans led() {
         return led;
     }
 
-    /** By {@code type/name}; those that have something to tell. */
+    /** Returns the time series of each store that has data, keyed by {@code type/name}. */
     public SortedMap<String, StoreSeries> stores() {
         return Collections.unmodifiableSortedMap(stores);
     }
 
-    /** The series of a store, which begin here if it is new. */
+    /** Returns the time series of a store, and creates empty series if the store has none yet. */
     public StoreSeries of(String store) {
         return stores.computeIfAbsent(store, added -> new StoreSeries(steps.count(), room));
     }
 
-    /** Takes over the series of a store, which have the same steps. */
+    /** Sets a store's time series without copying them. The series must use this object's time steps. */
     void put(String store, StoreSeries series) {
         stores.put(store, series);
     }
 
-    /** What somebody wants to know of it. Shares the series. */
+    /** Returns the stores and apps that a query selects. The result shares its time series with this object. */
     Story about(History.Query query) {
         Story part = new Story(steps, seen, led, room);
         stores.forEach((name, series) -> {
@@ -95,8 +97,9 @@ public final class Story {
     }
 
     /**
-     * Adds what another one tells of a stretch of time. Its steps may be longer or shorter than these: a value goes to all that it
-     * touches, checks are shared out, and belong to the stretch in which their step begins.
+     * Merges a time range of another history into this one, whose steps may have a different length. A value is copied
+     * to every step that it overlaps. Check counts are divided among those steps, and are added only if their source
+     * step begins within the range.
      */
     void add(Story other, long fromMillis, long toMillis) {
         long from = Math.max(fromMillis, steps.fromMillis());
@@ -122,14 +125,15 @@ public final class Story {
         stores.values().removeIf(StoreSeries::isEmpty);
     }
 
-    /** As nodes tell it to each other. */
+    /** Serializes this history for the response to another node. */
     public byte[] write() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeInt(MAGIC);
             out.writeLong(steps.fromMillis());
-            out.writeInt((int) steps.stepMillis()); // of a step of months, enough to tell it from others
+            // May overflow for steps of months, but the reader only compares the value.
+            out.writeInt((int) steps.stepMillis());
             out.writeInt(steps.count());
             for (Spans spans : List.of(seen, led)) {
                 out.writeInt(spans.all().size());
@@ -154,10 +158,10 @@ public final class Story {
     }
 
     /**
-     * Reads what another node wrote, and trusts none of it.
+     * Parses the untrusted history response of another node.
      *
-     * @param expected what it was asked for
-     * @throws IOException if it is something else
+     * @param expected the time steps that were requested
+     * @throws IOException if the response is malformed or has other time steps
      */
     public static Story read(byte[] bytes, Steps expected) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to a store, in sentences that one can paste into a chat. Pure. */
+/** Summarizes a store's history in a few sentences that can be pasted into a chat. Pure. */
 public final class Summary {
     private static final int MAX_NAMED = 4;
     private static final long MINUTE = 60_000;
@@ -26,7 +26,7 @@ public final class Summary {
     private final String zone;
     private final Function<String, @Nullable String> units;
 
-    /** What was worst in a step, which begins at an instant. */
+    /** The store's worst finding in the time step that starts at {@code atMillis}. */
     private record Worst(long atMillis, Finding finding) {}
 
     private Summary(Steps steps, HeldApps tally, long toMillis, ZoneId zone, Function<String, @Nullable String> units) {
@@ -43,14 +43,14 @@ public final class Summary {
     }
 
     /**
-     * The sentences.
+     * Describes when a store refused writes, why, and which apps were throttled.
      *
-     * @param name of the store
-     * @param tally of all this time, in shorter steps if there are any: a store that refuses for a moment does not do so for all of a
-     *     long step
-     * @param toMillis the end of what was asked for, which may be within the last step
-     * @param zone of those who read them; they name it
-     * @param units of the store's metrics by their names, null for a number
+     * @param name the store's name
+     * @param tally the throttled time for the same range, at the finest available resolution, so that a brief refusal
+     *     does not count as a whole long step
+     * @param toMillis end of the requested range, which may lie within the last step
+     * @param zone the reader's time zone, which the text names
+     * @param units returns the unit for a metric name, or null for a plain number
      */
     public static String of(
             String name,
@@ -89,7 +89,7 @@ public final class Summary {
         }
         String range = range(known);
         if (refused.isEmpty()) {
-            // Not that it took writes: it may require another store, which refused them.
+            // Do not claim that the store allowed writes: a store that it requires may have refused them.
             return name + " was within its thresholds " + range + ".";
         }
         long shownMillis = refused.size() * steps.stepMillis();
@@ -104,7 +104,10 @@ public final class Summary {
         return name + " refused writes " + when + "." + causes(refused);
     }
 
-    /** From the first of the known steps to the last one; there may be others between them, as when no node ran. */
+    /**
+     * Describes the range from the first to the last recorded time step, and any gaps in it, such as when no node was
+     * running.
+     */
     private String range(List<Worst> known) {
         long fromMillis = known.getFirst().atMillis;
         long unknownMillis = known.getLast().atMillis - fromMillis - (known.size() - 1) * steps.stepMillis();
@@ -114,7 +117,10 @@ public final class Summary {
                 : range + "; nothing is known of " + time(unknownMillis) + " in between";
     }
 
-    /** The worst value first: that there was none for a moment, as when a node starts, says less about the store. */
+    /**
+     * Describes why writes were refused. The worst measured value comes first, because a briefly missing value, as at
+     * node startup, matters less.
+     */
     private String causes(List<Worst> refused) {
         List<Worst> measured = refused.stream()
                 .filter(step -> step.finding.reason().hasValue())
@@ -143,7 +149,7 @@ public final class Summary {
                 + (millis < MINUTE ? "" : " for " + time(millis) + ", first") + " at " + at(first.atMillis) + ".";
     }
 
-    /** Stores that have one metric need not name it. */
+    /** Returns " of " and the metric's name, or nothing for the default metric of a store with a single metric. */
     private static String metric(Finding finding) {
         return finding.metric().equals(MetricSpec.DEFAULT_NAME) ? "" : " of " + finding.metric();
     }
@@ -164,7 +170,7 @@ public final class Summary {
                 : EventText.amount(value, unit);
     }
 
-    /** When the last of these steps is over. */
+    /** Formats the end time of the last of the given time steps. */
     private String end(List<Worst> some) {
         return at(Math.min(toMillis, some.getLast().atMillis + steps.stepMillis()));
     }
@@ -173,7 +179,7 @@ public final class Summary {
         return clock.format(Instant.ofEpochMilli(millis));
     }
 
-    /** A length of time: 40 s, 25 min, 3 h 10 min. */
+    /** Formats a duration as "40 s", "25 min" or "3 h 10 min". */
     static String time(long millis) {
         long minutes = Math.round((double) millis / MINUTE);
         if (millis < MINUTE) {

@@ -8,12 +8,12 @@ import dev.freno.core.store.StoreSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the past of a store once more, with another threshold for one of its metrics. Other metrics, failures and rules stay as they
- * were. Where the other threshold decides as the one in force did, so do the checks that were counted. For one thread, which goes through
- * time step by step.
+ * Replays a store's history with a different threshold for one metric. Other metrics, probe failures and rules stay as
+ * recorded. In steps where both thresholds give the same decision, the recorded checks keep their outcome. Used by one
+ * thread, which passes the time steps in order.
  */
 public final class Trial {
-    /** Growths that are less are what rounding leaves. */
+    /** A predicted growth in load below this value is treated as a rounding error. */
     private static final double LEAST_GROWTH = 0.01;
 
     private final MetricSpec metric;
@@ -26,21 +26,23 @@ public final class Trial {
     private double highest = Double.NEGATIVE_INFINITY;
     private double latest = Double.NaN;
 
-    /** What would have been with the checks of a step. */
+    /** How the simulated threshold would have changed the checks of one time step. */
     enum Effect {
         AS_IT_WAS,
-        /** All would have been refused but those of exempt apps. */
+        /** All checks would have been refused, except those of exempt apps. */
         REFUSED,
-        /** None would have been refused because of a value. */
+        /** No check would have been refused because of a metric's value. */
         ALLOWED
     }
 
-    /** What would have been in a step, and because of which host. */
+    /** The simulated effect on one time step, and the host that would have caused a refusal. */
     record Step(Effect effect, @Nullable InstanceKey host) {
         static final Step AS_IT_WAS = new Step(Effect.AS_IT_WAS, null);
     }
 
-    /** Of a metric of a store, as it is configured now, with another threshold. */
+    /**
+     * Prepares to replay one metric of a store against a different threshold, using the store's current configuration.
+     */
     public Trial(MetricSpec metric, double threshold, StoreSpec store) {
         this.metric = metric;
         this.threshold = threshold;
@@ -48,37 +50,42 @@ public final class Trial {
         this.first = store.metrics().getFirst().name();
     }
 
-    /** The one that is tried. */
+    /** Returns the simulated threshold. */
     public double threshold() {
         return threshold;
     }
 
-    /** Whether anything is known of the metric. */
+    /** Returns whether the replayed history had any data for the metric. */
     boolean isKnown() {
         return !Double.isNaN(latest);
     }
 
-    /** The threshold that was in force last; null if nothing is known, and for a metric that is only watched. */
+    /** Returns the last recorded threshold, or null if the metric has no history or is watch-only. */
     @Nullable Double inForce() {
         return metric.watch() || !isKnown() ? null : latest;
     }
 
-    /** Whether it is no higher than any that was in force, so that apps would have been held for longer, if anything. */
+    /**
+     * Returns whether the simulated threshold is at most the lowest recorded threshold, so that it can only add
+     * throttling. Always true for a watch-only metric.
+     */
     public boolean isLower() {
         return metric.watch() || threshold <= lowest;
     }
 
-    /** Whether it is what was in force all the time. */
+    /** Returns whether the simulated threshold equals the recorded threshold throughout the replayed range. */
     public boolean isInForce() {
         return !metric.watch() && isSame(lowest) && isSame(highest);
     }
 
-    /** Thresholds are stored with the digits that a {@code float} has. */
+    /**
+     * Compares a recorded threshold with the simulated one at {@code float} precision, as the history stores floats.
+     */
     private boolean isSame(double known) {
         return (float) known == (float) threshold;
     }
 
-    /** Judges the next step. */
+    /** Applies the simulated threshold to the next time step. */
     Step judge(StoreSeries store, int step, long stepMillis) {
         @Nullable Finding[] findings = store.metrics().get(metric.name());
         Finding found = findings == null ? null : findings[step];
@@ -97,7 +104,7 @@ public final class Trial {
         boolean refused = !metric.watch() && (isHigh(found.reason()) || found.reason() == Reason.RECOVERING);
         boolean recovers = recovers(valueOfFirst(store, step), isHigh || isHighElsewhere, stepMillis);
         boolean refuses = isHigh || recovers;
-        // A lower threshold would have refused more of a step in which some checks were refused.
+        // In a step that already had refusals, a lower threshold would have refused more of the checks.
         boolean isNothingNew = metric.watch() ? !refuses : refuses == refused && (!refuses || threshold >= latest);
         if (isNothingNew || (isSame(latest) && !metric.watch())) {
             return Step.AS_IT_WAS;
@@ -107,7 +114,7 @@ public final class Trial {
                 : isHighElsewhere ? Step.AS_IT_WAS : new Step(Effect.ALLOWED, null);
     }
 
-    /** What the recovery goes by; NaN where it is not known. */
+    /** Returns the value of the store's first metric, which decides when recovery ends, or NaN if there is no value. */
     private double valueOfFirst(StoreSeries store, int step) {
         @Nullable Finding[] findings = store.metrics().get(first);
         Finding found = findings == null ? null : findings[step];
@@ -128,7 +135,10 @@ public final class Trial {
                 && found.value() / threshold + growth > 1;
     }
 
-    /** As the store does it: after a value that was too high it has to be good for a while. */
+    /**
+     * Simulates the store's recovery period: after an excessive value, writes stay refused until the value has been low
+     * for the configured time.
+     */
     private boolean recovers(double value, boolean isHigh, long stepMillis) {
         if (recovery == null) {
             return false;

@@ -9,14 +9,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For how long apps were held on a store, and for how long they would have been with another threshold.
+ * Compares how long apps were throttled on a store with how long they would have been throttled with another threshold.
  *
  * <p>Immutable.
  *
- * @param apps those that were or would have been held, the one that would have been for longest first
- * @param bound what the times are worth
- * @param isKnown whether anything is known of the metric
- * @param inForce the threshold that was in force last; null if nothing is known, and for a metric that is only watched
+ * @param apps the apps that were or would have been throttled, ordered by simulated time, longest first
+ * @param bound how reliable the simulated times are
+ * @param isKnown whether the history has any data for the metric
+ * @param inForce the last recorded threshold; null if the metric has no history or is watch-only
  */
 public record WhatIf(
         List<App> apps,
@@ -24,13 +24,18 @@ public record WhatIf(
         boolean isKnown,
         @Nullable Double inForce) {
 
-    /** What the times are worth. */
+    /** How the simulated throttled times relate to what would really have happened. */
     public enum Bound {
-        /** Apps that are held cause less lag than those did that were not. */
+        /**
+         * The simulated times are an upper bound, because throttled apps would have caused less lag than was recorded.
+         */
         UPPER("That is an upper bound: apps that are held write less, and cause less lag."),
-        /** Apps that go on cause lag that nobody has seen. */
+        /**
+         * The simulated times are no upper bound, because unthrottled apps would have caused lag that was never
+         * recorded.
+         */
         NONE("That is no upper bound: apps that are not held write more, and cause lag that nobody has seen."),
-        /** It is what was. */
+        /** The simulated times are exact, because the simulated threshold is the one that was in force. */
         EXACT("That is the threshold that was in force.");
 
         private final String text;
@@ -39,17 +44,17 @@ public record WhatIf(
             this.text = text;
         }
 
-        /** For people. */
+        /** Returns a sentence that explains to the user how reliable the simulated times are. */
         public String text() {
             return text;
         }
     }
 
     /**
-     * An app.
+     * The recorded and the simulated throttling of one app.
      *
-     * @param was null where it was not held
-     * @param wouldBe null where it would not have been
+     * @param was null if the app was not throttled
+     * @param wouldBe null if the app would not have been throttled
      */
     public record App(
             String name, @Nullable HeldApp was, @Nullable HeldApp wouldBe) {
@@ -57,7 +62,7 @@ public record WhatIf(
             return wouldBe == null ? 0 : wouldBe.millis();
         }
 
-        /** In a sentence without its full stop. */
+        /** Compares the app's simulated and recorded throttled time in one sentence, without the final period. */
         public String text() {
             long before = was == null ? 0 : was.millis();
             if (wouldBe == null) {
@@ -72,7 +77,7 @@ public record WhatIf(
         }
     }
 
-    /** Compares what was with what would have been. */
+    /** Pairs each app's recorded throttling with its simulated throttling. */
     public static WhatIf of(List<HeldApp> was, List<HeldApp> wouldBe, Trial trial) {
         Map<String, HeldApp> before = new HashMap<>();
         was.forEach(app -> before.put(app.app(), app));
@@ -85,9 +90,9 @@ public record WhatIf(
     }
 
     /**
-     * The most important of it in some sentences.
+     * Summarizes the result of the threshold simulation in a few sentences.
      *
-     * @param most how many apps are named
+     * @param most maximum number of apps to name
      */
     public String text(String store, int most) {
         if (!isKnown) {

@@ -28,19 +28,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes events about what people did into the audit file, if there is one: a JSON object on each line, which is on disk before
- * anybody is told so. Lines that could not be written are counted, and the next one says so. Thread-safe.
+ * Writes commands, refused logins and requests, and configuration changes to the audit file, if one is configured. Each
+ * line is a JSON object and is synced to disk. Lines that could not be written are counted, and the next write records
+ * their number. Thread-safe.
  */
 final class AuditLog implements AutoCloseable {
-    /** How many lines wait for the disk; more are left out. */
+    /** Maximum number of audit lines queued for writing; further lines are dropped. */
     static final int MAX_WAITING = 10_000;
 
-    /** How many refusals are written in a {@link #WINDOW}: nobody shall push old lines out of the file by being refused. */
+    /**
+     * Maximum number of refused logins and requests written in one {@link #WINDOW}, so that a flood of them cannot
+     * rotate older lines out of the audit file.
+     */
     static final int MAX_REFUSALS = 100;
 
     static final Duration WINDOW = Duration.ofSeconds(10);
 
-    /** How long a command waits for the disk. A command that its sender has given up must not be carried out later. */
+    /** Time limit for writing a command's audit line. A command must not be executed after its client has timed out. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
@@ -55,13 +59,13 @@ final class AuditLog implements AutoCloseable {
     private final Outage outage = new Outage();
     private final AtomicLong missing = new AtomicLong();
 
-    /** Those of the missing that no line has told of yet. */
+    /** Number of dropped lines that the audit file does not mention yet. */
     private final AtomicLong leftOut = new AtomicLong();
 
-    /** A line, and who waits for it to be on disk. */
+    /** A queued audit line, and a future that completes when the line is on disk. */
     private record Line(String text, CompletableFuture<Void> written) {}
 
-    /** Does nothing where no file is configured. */
+    /** Creates the audit log, which writes nothing if no audit file is configured. */
     AuditLog(Worker writer, AuditSettings settings, String node, Moments moments) {
         this.writer = writer;
         this.settings = settings;
@@ -70,9 +74,9 @@ final class AuditLog implements AutoCloseable {
         this.file = settings.file() == null
                 ? null
                 : new LineFile(settings.file(), settings.maxBytes(), settings.keep(), true);
-        // That it cannot be written shall be known before the first command.
+        // Open the file now, so that an unwritable audit file is reported before the first command.
         writer.execute(() -> write(List.of()));
-        // Else the number of lines that were left out would wait for the next line.
+        // Flush periodically. Otherwise the count of dropped lines would be written only with the next audit line.
         writer.repeatAfter(WINDOW, this::writeWaiting);
     }
 
@@ -91,15 +95,15 @@ final class AuditLog implements AutoCloseable {
         var _ = add(line);
     }
 
-    /** Whether a command must not be carried out before it is written down that somebody asks for it. */
+    /** Returns whether a command must be recorded in the audit file before it is executed ({@code Audit.Required}). */
     boolean isRequired() {
         return settings.required();
     }
 
     /**
-     * Writes that somebody asks for a command, where that is required, and waits until it is on disk.
+     * If {@code Audit.Required} is set, records a command before its execution, and waits until the line is on disk.
      *
-     * @throws IOException if it cannot be written
+     * @throws IOException if the line cannot be written in time
      */
     void demand(RuleCommand command, Sender sender) throws IOException {
         if (!settings.required()) {
@@ -118,7 +122,9 @@ final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** How many lines could not be written, or were too many refusals, since the start. */
+    /**
+     * Returns the number of audit lines dropped since startup, because of write errors or too many refused requests.
+     */
     long missing() {
         return missing.get();
     }
@@ -139,7 +145,7 @@ final class AuditLog implements AutoCloseable {
         return line.written;
     }
 
-    /** Forces many lines to disk at once. */
+    /** Writes all queued audit lines with a single sync to disk. */
     private void writeWaiting() {
         List<Line> lines = new ArrayList<>();
         waiting.drainTo(lines);
@@ -179,7 +185,7 @@ final class AuditLog implements AutoCloseable {
         lines.forEach(line -> line.written.complete(null));
     }
 
-    /** The line of an event; null where it is not about what somebody did. */
+    /** Formats an event as an audit line, or returns null for events that are not audited, such as host failures. */
     private @Nullable String line(Event event, long at) {
         return switch (event) {
             case Event.RuleCommanded it -> end(command(it.command(), it.sender()), it.outcome());
@@ -216,7 +222,10 @@ final class AuditLog implements AutoCloseable {
                         .putKnown("peer", sender.peer());
     }
 
-    /** A command has the same instant in the line that is written before it is carried out, and in the one that tells the outcome. */
+    /**
+     * Starts the audit line of a command. The line before the execution and the line with the outcome have the same
+     * timestamp.
+     */
     private JsonWriter command(RuleCommand command, Sender sender) {
         long at = command.origin().atMillis();
         JsonWriter line =
@@ -266,7 +275,7 @@ final class AuditLog implements AutoCloseable {
         };
     }
 
-    /** Has the writer write what waits; idempotent. */
+    /** Queues a final write of the pending audit lines, and then closes the file. Idempotent. */
     @Override
     public void close() {
         writer.execute(() -> {

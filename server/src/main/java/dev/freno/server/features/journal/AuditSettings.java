@@ -7,10 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where it is written down who did what.
+ * The {@code Audit} section of the configuration.
  *
- * @param file null for nowhere but the log
- * @param required whether a command that cannot be written down is refused
+ * @param file the audit file; null if commands appear only in the normal log
+ * @param required whether a command is refused if its audit line cannot be written
  */
 record AuditSettings(@Nullable Path file, long maxBytes, int keep, boolean required) implements FeatureSettings {
     static final AuditSettings NONE = new AuditSettings(null, 100_000_000, 5, false);
@@ -33,7 +33,7 @@ record AuditSettings(@Nullable Path file, long maxBytes, int keep, boolean requi
         return new AuditSettings(file, audit.integer("MaxMegabytes") * 1_000_000L, audit.integer("Keep"), required);
     }
 
-    /** The directory, too: new files are made there. */
+    /** Returns the audit file and its directory, which must be writable because rotation creates new files there. */
     @Override
     public List<Path> writes() {
         if (file == null) {

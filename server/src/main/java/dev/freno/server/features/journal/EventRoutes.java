@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What happened, as all nodes of the group together know it. */
+/** The {@code /events} route, which returns the merged events of all nodes of the group. */
 final class EventRoutes {
     private static final int USUAL_LIMIT = 200;
     private static final int MAX_LIMIT = 5_000;
@@ -73,7 +73,10 @@ final class EventRoutes {
                         Rejected.quoted(text) + " is no topic: there are " + Arrays.toString(Topic.values())));
     }
 
-    /** The same with its times spelled out, since clocks differ: of a parameter that is there twice the first counts. */
+    /**
+     * Builds the request for other nodes with absolute timestamps, because clocks differ. The timestamps come first, so
+     * they override the client's own {@code from} and {@code to}.
+     */
     private static String target(Call call, Journal.Query question) {
         String asked = call.target()
                 .substring(Math.min(
@@ -81,7 +84,7 @@ final class EventRoutes {
         return "/events?format=json&from=" + question.fromMillis() + "&to=" + question.toMillis() + "&" + asked;
     }
 
-    /** The names by which somebody may have skipped a host of a store. */
+    /** Returns all lower-case names that a skip-host command may have used for the hosts of a store. */
     private Set<String> hosts(@Nullable String store) {
         Set<String> names = new HashSet<>();
         for (LiveStore live : node.stores().all()) {

@@ -30,25 +30,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the events of the last days, in memory, and in files from which it goes on after a restart. When too much happens at once, the rest is counted. Thread-safe.
+ * Keeps recent events in memory, and in files from which they are reloaded after a restart. Events beyond a rate limit
+ * are only counted. Thread-safe.
  */
 final class Journal implements AutoCloseable {
-    /** What counts as at once. */
+    /** The time window of the journal's rate limits. */
     static final Duration WINDOW = Duration.ofSeconds(10);
 
-    /** How many events are kept of each sort. */
+    /** Maximum number of events kept in each category of the journal. */
     static final int MAX_KEPT = 10_000;
 
-    /** How many events of stores, and of hosts, are kept of those that happen at once. */
+    /** Maximum number of store events, and separately of host events, recorded in one {@link #WINDOW}. */
     static final int MAX_AT_ONCE = 500;
 
     static final int MAX_REFUSALS_AT_ONCE = 100;
     private static final int MAX_REFUSALS = 2_000;
 
-    /** How many events wait for the disk; what is more stays in memory alone. */
+    /** Maximum number of events queued for writing to disk; further events are kept in memory only. */
     private static final int MAX_WAITING = 10_000;
 
-    /** What an entry takes in a file, as a rule, with room to spare. */
+    /** A generous estimate of one event's size on disk, used to size the journal files. */
     private static final long BYTES_PER_ENTRY = 400;
 
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
@@ -61,18 +62,18 @@ final class Journal implements AutoCloseable {
     private final Moments moments;
     private final String idPrefix;
 
-    // Each sort has room of its own: however many events there are of one, none of another has to go for them.
+    // Each category of events has its own capacity, so a flood in one category cannot evict the events of another.
 
-    /** What people did, and what the node goes by. Nobody else can tell that again, so none is left out. */
+    /** Changes to rules, configuration and access. These events cannot be reconstructed, so they have no rate limit. */
     private final Section deeds;
 
-    /** What people tried to do. Anybody can do that as often as they like. */
+    /** Refused logins and requests, which any client can cause in unlimited numbers. */
     private final Section refusals;
 
-    /** Stores, and the group itself. */
+    /** Events about stores and about the group of freno nodes. */
     private final Section stores;
 
-    /** Single hosts, and where they come from. A network that breaks takes thousands of them down at once. */
+    /** Events about single hosts and host discovery. A network outage can cause thousands of these events at once. */
     private final Section hosts;
 
     private final List<Section> sections;
@@ -80,7 +81,9 @@ final class Journal implements AutoCloseable {
     private final CountDownLatch filesAreRead = new CountDownLatch(1);
     private final Outage outage = new Outage();
 
-    /** The events of one sort, the newest first; guarded by itself. Its file is for the writer. */
+    /**
+     * The events of one category, newest first, guarded by this object's monitor. Only the writer thread uses the file.
+     */
     private static final class Section {
         private final String name;
         private final int most;
@@ -102,12 +105,12 @@ final class Journal implements AutoCloseable {
     }
 
     /**
-     * Goes on with what is there.
+     * Opens the journal, and loads the events of earlier runs in the background.
      *
-     * @param node how the group names this node
-     * @param directory where the files are; null for memory only
-     * @param older takes what is known from before, once it has been read
-     * @param kept for how long events are kept
+     * @param node this node's name in its group
+     * @param directory directory of the journal files; null to keep events in memory only
+     * @param older receives the most recent events once the files have been loaded
+     * @param kept retention period for events
      */
     Journal(
             Worker writer,
@@ -138,7 +141,7 @@ final class Journal implements AutoCloseable {
         writer.repeatAfter(WINDOW, this::tellLeftOut);
     }
 
-    /** Keeps what happened. */
+    /** Records an event in its category, unless the category's rate limit is exceeded. */
     void add(Event event, Entry entry) {
         Moment now = moments.now();
         Section section =
@@ -154,7 +157,7 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** Tells how many events there was no room for, when their window is over. */
+    /** When a rate-limit window has ended, adds an entry with the number of events that were dropped in the window. */
     private void tellLeftOut(Section section, Moment now) {
         int more = section.budget.tick(now.nanos());
         if (more > 0) {
@@ -179,7 +182,7 @@ final class Journal implements AutoCloseable {
 
     private void write(Section section, LineFile file, Entry entry) {
         try {
-            // A process that was killed may have left half a line.
+            // Begin the first write with a newline, because a killed process may have left a partial line.
             file.append((section.isFileBegun ? "" : "\n") + entry.json() + "\n");
             section.isFileBegun = true;
             if (outage.ends()) {
@@ -192,7 +195,7 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** Adds what was written by the process before, as far as it can be read and there is room. */
+    /** Loads a category's events from the files of earlier runs, up to its capacity, and skips unreadable lines. */
     private void readFiles(Section section) {
         long oldest = moments.now().epochMillis() - kept.toMillis();
         Deque<Entry> older = new ArrayDeque<>();
@@ -207,7 +210,7 @@ final class Journal implements AutoCloseable {
                     }
                 }
             } catch (NoSuchFileException none) {
-                // Nothing has been written yet, or not enough for a second file.
+                // The file does not exist until the first event is written, or until the first rotation.
             } catch (IOException e) {
                 LOG.warn("the events in {} cannot be read: {}", file, e.toString());
             }
@@ -223,13 +226,14 @@ final class Journal implements AutoCloseable {
     }
 
     /**
-     * Which events somebody wants to know of. What is null makes no difference.
+     * A filter for journal events. Null fields match every event.
      *
-     * @param fromMillis the first instant, wall clock
-     * @param toMillis the first instant that is too late
+     * @param fromMillis start of the range in epoch milliseconds, inclusive
+     * @param toMillis end of the range, exclusive
      * @param store {@code type/name}, or the name alone
-     * @param hosts the names of that store's hosts in lower case, with port and without: to skip one of them concerns the store
-     * @param limit how many at most: the newest ones
+     * @param hosts the lower-case names of the store's hosts, with and without port, so that skip-host events match the
+     *     store
+     * @param limit maximum number of events; the newest are returned
      */
     record Query(
             long fromMillis,
@@ -255,7 +259,9 @@ final class Journal implements AutoCloseable {
             return told != null && AppName.folded(told).equals(AppName.folded(asked));
         }
 
-        /** What is set for an app on all stores concerns each of them. */
+        /**
+         * Returns whether an event affects a store. A rule that applies to an app on all stores affects every store.
+         */
         private boolean concernsStore(Entry entry, String asked) {
             String told = entry.store();
             String host = entry.host();
@@ -268,7 +274,10 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** What happened. Takes milliseconds; waits a moment where the files have not been read yet. */
+    /**
+     * Returns the events that match a query. Takes milliseconds, but waits briefly if the journal files are still being
+     * loaded.
+     */
     SearchResult find(Query query) {
         try {
             if (!filesAreRead.await(FILES_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -277,7 +286,8 @@ final class Journal implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        // Events that are too old are only hidden, since the clock may be wrong for a while. Their number is bounded.
+        // Expired events are hidden rather than deleted, because the clock may be temporarily wrong. Their number is
+        // bounded.
         long oldest = moments.now().epochMillis() - kept.toMillis();
         List<Entry> found = new ArrayList<>();
         for (Section section : sections) {
@@ -305,7 +315,7 @@ final class Journal implements AutoCloseable {
         return newest;
     }
 
-    /** Has the writer write what waits; idempotent. */
+    /** Closes the journal files after the queued events have been written. Idempotent. */
     @Override
     public void close() {
         writer.execute(() -> {

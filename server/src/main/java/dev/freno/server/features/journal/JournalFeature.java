@@ -22,14 +22,17 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The journal and the audit file, each with a thread of its own: a command that waits for the one must not wait for the disk of the other. */
+/**
+ * Runs the event journal and the audit log on separate threads, so that a command that waits for its audit line is not
+ * delayed by the journal's disk.
+ */
 final class JournalFeature implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(JournalFeature.class);
 
-    /** Where no history is kept, the page still shows what happened lately. */
+    /** Minimum retention for events, so that the web page shows recent events even if the history is disabled. */
     private static final Duration LATELY = Duration.ofHours(1);
 
-    /** A disk that hangs must not keep the node from ending. */
+    /** Time limit for the final writes at shutdown, so that a hung disk cannot keep the node from exiting. */
     private static final Duration LAST_WRITES = Duration.ofSeconds(2);
 
     private final NodeParts node;

@@ -7,7 +7,7 @@ import dev.freno.server.features.FeatureType;
 import dev.freno.server.features.Node;
 import java.util.Map;
 
-/** What happened, as a list and as an audit file. */
+/** The feature that records events for {@code /events} and writes the audit file. */
 public final class JournalType implements FeatureType {
     @Override
     public Map<String, String> keys() {

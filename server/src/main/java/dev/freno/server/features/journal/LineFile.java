@@ -18,8 +18,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that grows by whole lines. When it is full it becomes {@code file.1}, that one {@code file.2}, and so on up to a number of
- * old files. Somebody else may move it away at any time; a new one is then begun. For one thread.
+ * An append-only text file with size-based rotation: a full file becomes {@code file.1}, the old {@code file.1} becomes
+ * {@code file.2}, and so on up to a limit. If another program, such as logrotate, moves the file away, a new file is
+ * created. Not thread-safe.
  */
 public final class LineFile implements AutoCloseable {
     private final Path file;
@@ -30,11 +31,11 @@ public final class LineFile implements AutoCloseable {
     private @Nullable Object identity;
 
     /**
-     * Begins with what is there.
+     * Prepares to append to a file, and keeps any existing content.
      *
-     * @param maxBytes how large the file gets before a new one is begun
-     * @param keep how many old ones there are
-     * @param forces whether lines are on disk when {@link #append} returns, even if the machine fails right then
+     * @param maxBytes size at which the file is rotated
+     * @param keep number of rotated files to keep
+     * @param forces whether {@link #append} syncs to disk, so that the lines survive a crash of the machine
      */
     public LineFile(Path file, long maxBytes, int keep, boolean forces) {
         this.file = file.toAbsolutePath();
@@ -44,9 +45,10 @@ public final class LineFile implements AutoCloseable {
     }
 
     /**
-     * Adds lines, which the process cannot lose when this returns; after an exception none of them is in the file.
+     * Appends lines without buffering, so that they survive a crash of the process. After a failure, the file is
+     * truncated to its previous size.
      *
-     * @param lines each with its newline
+     * @param lines one or more lines, each ending in a newline
      */
     public void append(String lines) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(lines.getBytes(StandardCharsets.UTF_8));
@@ -80,13 +82,13 @@ public final class LineFile implements AutoCloseable {
             try {
                 Files.move(numbered(number), numbered(number + 1), StandardCopyOption.REPLACE_EXISTING);
             } catch (NoSuchFileException none) {
-                // There are fewer old files yet.
+                // Fewer rotations than the limit have happened, so this numbered file does not exist yet.
             }
         }
         return opened();
     }
 
-    /** All that there may be, the oldest first. */
+    /** Returns the paths of all rotated files and the current file, oldest first. Some of the files may not exist. */
     public List<Path> files() {
         return IntStream.rangeClosed(-keep, 0)
                 .mapToObj(number -> numbered(-number))
@@ -121,7 +123,7 @@ public final class LineFile implements AutoCloseable {
         }
     }
 
-    /** The next line opens it anew. */
+    /** Closes the file. The next {@link #append} reopens it. */
     @Override
     public void close() {
         FileChannel open = channel;
@@ -130,7 +132,7 @@ public final class LineFile implements AutoCloseable {
             try {
                 open.close();
             } catch (IOException e) {
-                // All that was written is on disk already.
+                // A failure to close loses no data, because writes are not buffered.
             }
         }
     }

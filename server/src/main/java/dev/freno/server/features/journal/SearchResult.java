@@ -12,18 +12,21 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The answer to a {@link Journal.Query}, of one node or of several.
+ * The events that match a {@link Journal.Query}, from one node or merged from several.
  *
  * <p>Immutable.
  *
- * @param entries the newest first
- * @param more whether there are older ones, too
+ * @param entries the events, newest first
+ * @param more whether older matching events were cut off by the limit
  */
 public record SearchResult(List<Entry> entries, boolean more) {
-    /** Within which time nodes notice the same: those that do not lead look less often. */
+    /**
+     * Equal host events from different nodes within this time are duplicates. The window is wide because followers
+     * probe less often than the leader.
+     */
     static final Duration SAME = Duration.ofSeconds(15);
 
-    /** An entry that stays, and the nodes that have told it. */
+    /** An event that is kept in the merged result, and the nodes that reported it. */
     private record Notice(Entry entry, Set<String> nodes) {
         boolean isToldBy(Entry other) {
             return !nodes.contains(other.node())
@@ -39,15 +42,16 @@ public record SearchResult(List<Entry> entries, boolean more) {
     }
 
     /**
-     * Makes one answer of those of several nodes. Each node looks at the hosts itself: what several tell of one is there once, as the
-     * first of them has told it. All else only one node tells, or each of them of itself.
+     * Merges the events of several nodes. Every node probes the hosts itself, so a host event that several nodes report
+     * appears once, as the earliest report. Other events are reported by one node only, or describe the reporting node,
+     * and are all kept.
      *
-     * @param limit how many entries at most
+     * @param limit maximum number of events
      */
     public static SearchResult merge(List<SearchResult> answers, int limit) {
         List<Entry> oldestFirst = answers.stream()
                 .flatMap(answer -> answer.entries.stream())
-                .distinct() // nodes that began with a copy of another's files report the same entries
+                .distinct() // a node started from a copy of another node's files reports the same events
                 .sorted(Entry.NEWEST_FIRST.reversed())
                 .toList();
         List<Notice> told = new ArrayList<>();
@@ -56,7 +60,7 @@ public record SearchResult(List<Entry> entries, boolean more) {
                 told.add(new Notice(entry, new HashSet<>(Set.of(entry.node()))));
             }
         }
-        // Before the oldest entry of an answer that was cut short, its node may know what the others do not.
+        // If a node's result was truncated, the merged list is complete only back to that result's oldest event.
         long complete = answers.stream()
                 .filter(answer -> answer.more && !answer.entries.isEmpty())
                 .mapToLong(answer -> answer.entries.getLast().atMillis())
@@ -71,7 +75,10 @@ public record SearchResult(List<Entry> entries, boolean more) {
         return new SearchResult(merged, merged.size() < told.size() || complete > Long.MIN_VALUE);
     }
 
-    /** Whether another node has told the same of a host just before. */
+    /**
+     * Returns whether another node reported the same host event shortly before, and if so adds this node to that
+     * report.
+     */
     private static boolean isKnown(List<Notice> told, Entry entry) {
         if (entry.topic() != Topic.HOSTS && entry.topic() != Topic.HOST_SOURCES) {
             return false;
@@ -89,9 +96,9 @@ public record SearchResult(List<Entry> entries, boolean more) {
     }
 
     /**
-     * Reads a node's answer.
+     * Parses another node's {@code /events} response.
      *
-     * @throws IOException if it is none
+     * @throws IOException if the response is malformed
      */
     public static SearchResult parse(byte[] json) throws IOException {
         Fields answer = Fields.parse(json);
@@ -100,7 +107,7 @@ public record SearchResult(List<Entry> entries, boolean more) {
             if (!(event instanceof Fields fields)) {
                 throw new IOException("no event");
             }
-            // An event that only a later version understands costs none of the others.
+            // Skip an event that only a newer freno can parse, and keep the other events.
             Entry entry = Entry.of(fields);
             if (entry != null) {
                 entries.add(entry);

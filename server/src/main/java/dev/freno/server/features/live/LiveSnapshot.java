@@ -14,17 +14,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What there is to see at present, as JSON in parts, each with the number of the snapshot in which it last changed. So a client can
- * be told what is new since any snapshot it has seen, however many it has missed. For one thread.
+ * The current state shown on the web page, as JSON fragments. Each fragment records the snapshot version in which it
+ * last changed, so a client can be sent only the changes since the version that it last received. Not thread-safe.
  */
 final class LiveSnapshot {
-    /** How many events there are at most. */
+    /** Maximum number of events in a snapshot. */
     static final int MAX_EVENTS = EventBus.MAX_KEPT;
 
-    /** The number that nobody has seen. */
+    /** The snapshot version of a client that has received nothing yet. */
     private static final long NOTHING = 0;
 
-    /** For so many snapshots it is remembered that something is gone. Who has missed more is told everything. */
+    /**
+     * Number of snapshot versions for which a removal is remembered. A client that is further behind gets a full
+     * snapshot.
+     */
     private static final long REMEMBERED = 600;
 
     final Parts stores = new Parts();
@@ -32,7 +35,10 @@ final class LiveSnapshot {
     private final Parts fields = new Parts();
     private final Parts events = new Parts();
 
-    /** Begins each id, so that those of another node, or of another run of this one, are known to mean nothing here. */
+    /**
+     * Prefix of all snapshot ids of this process, so that ids from another node or an earlier run are recognized as
+     * invalid.
+     */
     private final String run;
 
     private final Map<Long, News> news = new HashMap<>();
@@ -40,14 +46,14 @@ final class LiveSnapshot {
     private long atMillis;
 
     /**
-     * A part of the snapshot.
+     * One JSON fragment of the snapshot, such as a store or an app.
      *
-     * @param look changes if, and only if, clients should be told
-     * @param json empty for what is gone
+     * @param look a value that changes exactly when clients need the fragment again
+     * @param json empty if the item was removed
      */
     private record Part(String name, Object look, String json, long changed) {}
 
-    /** Parts of one kind. */
+    /** The snapshot's JSON fragments of one kind (stores, apps, fields or events), by name. */
     final class Parts {
         private final NavigableMap<String, Part> byName = new TreeMap<>();
 
@@ -58,7 +64,7 @@ final class LiveSnapshot {
             }
         }
 
-        /** Removes those that are not there any more. */
+        /** Marks the fragments whose names fail the predicate as removed, and drops old removal markers. */
         void retain(Predicate<String> isThere) {
             byName.values().removeIf(part -> part.json.isEmpty() && part.changed <= number - REMEMBERED);
             byName.replaceAll((name, part) ->
@@ -73,32 +79,35 @@ final class LiveSnapshot {
     }
 
     /**
-     * What is new to somebody.
+     * A snapshot update for one client.
      *
-     * @param id names the snapshot that they have seen with it
-     * @param isAll whether it is everything, not only what has changed
-     * @param json an object that is still open
+     * @param id the snapshot's id, which the client sends back to get later changes
+     * @param isAll whether the update is a full snapshot rather than only the changes
+     * @param json a JSON object without its closing brace, so that fields can be appended
      */
     record News(String id, boolean isAll, Buffer json) {}
 
-    /** One without anything. */
+    /** Creates an empty snapshot. */
     LiveSnapshot(long nowMillis) {
         run = Long.toString(nowMillis, Character.MAX_RADIX) + "-";
     }
 
-    /** Begins the next one; what is not put anew stays as it is. */
+    /** Starts the next snapshot version. Fragments that are not set again keep their content. */
     void begin(long nowMillis) {
         number++;
         atMillis = nowMillis;
         news.clear();
     }
 
-    /** Puts some fields, under the name of the first; the JSON is an open object with them. */
+    /**
+     * Sets a group of top-level JSON fields, keyed by the first field's name. The supplier returns an unclosed JSON
+     * object.
+     */
     void put(String name, Object look, Supplier<JsonWriter> json) {
         fields.put(name, look, () -> json.get().text().substring(1));
     }
 
-    /** Puts an event into its place in time: those of other nodes may come later than what happened after them. */
+    /** Inserts an event in timestamp order, because events from other nodes can arrive after newer local events. */
     void add(Entry event) {
         String newestFirst = "%019d %s".formatted(Long.MAX_VALUE - event.at().toEpochMilli(), event.id());
         events.put(newestFirst, event, event::json);
@@ -108,9 +117,9 @@ final class LiveSnapshot {
     }
 
     /**
-     * What is new to somebody; made once for all who have seen the same.
+     * Returns the changes since a client's last snapshot. The result is cached for all clients at the same version.
      *
-     * @param id of the snapshot that they have seen last, as they tell it; null for none
+     * @param id the snapshot id that the client sent, or null to get a full snapshot
      */
     News since(@Nullable String id) {
         long seen = NOTHING;
@@ -118,7 +127,7 @@ final class LiveSnapshot {
             try {
                 seen = Long.parseLong(id, run.length(), id.length(), 10);
             } catch (NumberFormatException none) {
-                // Such an id was never given.
+                // A malformed snapshot id is treated like a missing one, so the client gets a full snapshot.
             }
         }
         boolean isKnown = seen > NOTHING && seen <= number && seen >= number - REMEMBERED;

@@ -39,19 +39,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows what there is to see at present: once, or each second to all who look on. While nobody does, nobody looks at the stores for
- * that. Thread-safe.
+ * Serves the live state for the web page, either once ({@code /now}) or every second as server-sent events
+ * ({@code /events/stream}). Snapshots are built only while a client requests them. Thread-safe.
  */
 final class LiveStream {
-    /** How many may look on at a time. */
+    /** Maximum number of concurrent event streams. */
     static final int MAX_VIEWERS = 1_000;
 
-    /** How many of them may be one client: a login, or else an address. */
+    /** Maximum number of concurrent event streams for one client, identified by its login or else by its address. */
     static final int MAX_OF_A_CLIENT = 100;
 
     private static final long TICK_MILLIS = Duration.ofSeconds(1).toMillis();
 
-    /** A snapshot that is younger is new enough for everybody. */
+    /** A snapshot younger than this is reused instead of being rebuilt. */
     private static final long NEW_NANOS = Duration.ofMillis(900).toNanos();
 
     private static final long FAILURE_LOG_NANOS = Duration.ofMinutes(1).toNanos();
@@ -66,7 +66,7 @@ final class LiveStream {
     private final UnsentBytes unsent;
     private final LiveView view;
 
-    /** The only one that uses the view. */
+    /** The only thread that may use the {@link LiveView}. */
     private final WorkerExecutor thread;
 
     private final Set<Viewer> viewers = ConcurrentHashMap.newKeySet();
@@ -74,15 +74,15 @@ final class LiveStream {
     private final long notes;
     private int admitted;
     private boolean closed;
-    /** When the view looked last, monotonic nanoseconds. */
+    /** The latest snapshot refresh, which yields its completion time in monotonic nanoseconds. */
     private @Nullable Future<Long> newest;
 
-    /** When it was last logged that viewers get no news. */
+    /** Time of the last log message about a failure to build updates for the event streams. */
     private @Nullable Long failedNanos;
 
     /**
-     * A client that is told by server-sent events what changes. One message at a time is on its way: who is slow misses some snapshots,
-     * and is told later all that has changed since the last one they have. Confined to its event loop.
+     * A client that receives changes as server-sent events. Only one message is in flight at a time, so a slow client
+     * skips snapshots and then gets all changes since its last one. Confined to the client's event loop.
      */
     private final class Viewer {
         private final RequestContext request;
@@ -91,13 +91,13 @@ final class LiveStream {
         private final Identities letInBy = node.access().identities();
         private final Promise<Void> over = Promise.promise();
 
-        /** The id of the snapshot that it has seen last. */
+        /** The id of the last snapshot that was sent to this client. */
         private @Nullable String seen;
 
-        /** Whether a message is made for it, or on its way. */
+        /** Whether a message for this client is being built or sent. */
         private boolean busy;
 
-        /** A client whose answer begins now. */
+        /** Starts streaming updates in response to a request. */
         Viewer(RequestContext request) {
             this.request = request;
             this.response = request.request().response();
@@ -105,7 +105,7 @@ final class LiveStream {
             this.seen = request.request().getHeader("last-event-id");
             response.exceptionHandler(broken -> over.tryComplete());
             response.closeHandler(closed -> over.tryComplete());
-            // All viewers at the same moment, so that one look at the stores is new for each of them.
+            // Align all viewers to the full second, so that one snapshot refresh serves all of them.
             long untilTick = TICK_MILLIS - node.moments().now().epochMillis() % TICK_MILLIS;
             long timer = vertx.setPeriodic(untilTick, TICK_MILLIS, tick -> tell());
             over.future().onComplete(gone -> vertx.cancelTimer(timer));
@@ -114,7 +114,7 @@ final class LiveStream {
 
         private void tell() {
             if (node.access().identities() != letInBy) {
-                // Who was let in by other rules than those of now has to ask again.
+                // The logins have changed since this client was admitted, so it must reconnect and authenticate again.
                 end();
             } else if (!busy) {
                 busy = true;
@@ -127,7 +127,10 @@ final class LiveStream {
             }
         }
 
-        /** The message with everything says who looks: so a client knows that it may forget what it had. */
+        /**
+         * Formats an update as a server-sent event. Only a full snapshot has the {@code You} field, which signals the
+         * client to discard its old state.
+         */
         private News message(News news) {
             Buffer message = Buffer.buffer("id: " + news.id() + "\ndata: ")
                     .appendBuffer(news.json())
@@ -135,7 +138,10 @@ final class LiveStream {
             return new News(news.id(), news.isAll(), message);
         }
 
-        /** Sends a message; where there can be none, proxies and the client are shown that somebody is there. */
+        /**
+         * Sends an update to the client. If no update could be built, sends a keep-alive comment so that proxies and
+         * the client keep the connection open.
+         */
         private void write(@Nullable News news) {
             Buffer message = news == null ? Buffer.buffer(":\n\n") : news.json();
             boolean isNews = news == null || !news.id().equals(seen);
@@ -155,7 +161,7 @@ final class LiveStream {
             });
         }
 
-        /** Ends the answer; on any thread. */
+        /** Ends this client's event stream. May be called on any thread. */
         void end() {
             loop.runOnContext(go -> {
                 if (over.tryComplete()) {
@@ -165,7 +171,7 @@ final class LiveStream {
         }
     }
 
-    /** Begins to remember what a snapshot needs. */
+    /** Starts the periodic sampling of store loads and check counts that snapshots need. */
     LiveStream(Node node) {
         this.vertx = node.vertx();
         this.node = node.parts();
@@ -181,7 +187,10 @@ final class LiveStream {
                 }));
     }
 
-    /** What there is to see, as one answer; after the {@code Id} of an earlier one, only what has changed since. */
+    /**
+     * Handles {@code /now}: returns a full snapshot, or only the changes since the snapshot id in the {@code after}
+     * parameter.
+     */
     public Future<Answer> now(Call call) throws Rejected {
         RequestContext request = call.context();
         String after = call.query("after");
@@ -189,13 +198,16 @@ final class LiveStream {
             throw Rejected.general(HttpResponseStatus.SERVICE_UNAVAILABLE, "this node does not lead");
         }
         return news(request, after, news -> {
-            // An id that is known needs no escapes.
+            // The after parameter is echoed only if it is a valid snapshot id, so it needs no JSON escaping.
             String ids = ",\"Id\":\"" + news.id() + '"' + (news.isAll() ? "" : ",\"After\":\"" + after + '"');
             return Answer.json(news.json().copy().appendString(ids + you(request.caller()) + "}\n"));
         });
     }
 
-    /** The same, and all that changes from then on, until the client goes or the node stops: then the future completes. */
+    /**
+     * Handles {@code /events/stream}: sends a full snapshot and then its changes. The future completes when the client
+     * disconnects or the node stops.
+     */
     public Future<Answer> stream(Call call) throws Rejected {
         RequestContext request = call.context();
         if (HttpMethod.HEAD.equals(request.request().method())) {
@@ -218,7 +230,9 @@ final class LiveStream {
         });
     }
 
-    /** Who looks, as the last field of an object that is still open. */
+    /**
+     * Returns the JSON field {@code You} with the caller's name and access level, for appending to an unclosed object.
+     */
     private static String you(Caller caller) {
         JsonWriter you = JsonWriter.object()
                 .openObject("You")
@@ -247,7 +261,9 @@ final class LiveStream {
         clients.computeIfPresent(client, (name, count) -> count == 1 ? null : count - 1);
     }
 
-    /** What is new to somebody since a snapshot, made into something on the thread of the view. */
+    /**
+     * Computes the changes since a client's last snapshot, and converts them with {@code make} on the view's thread.
+     */
     private <T> Future<T> news(RequestContext asker, @Nullable String seen, Function<News, T> make) {
         return look(asker)
                 .compose(looked ->
@@ -255,9 +271,9 @@ final class LiveStream {
     }
 
     /**
-     * Has the view look again, unless it just did.
+     * Rebuilds the snapshot, unless a rebuild is in progress or has just finished.
      *
-     * @param looker somebody who wants it; this is called on their event loop
+     * @param looker the request that needs the snapshot; this method runs on that request's event loop
      */
     private synchronized Future<Long> look(RequestContext looker) {
         Future<Long> known = newest;
@@ -271,7 +287,7 @@ final class LiveStream {
         if (node.group().isLeading()) {
             next = onThread(() -> view.look(List.of()));
         } else if (node.group().status().leader() == null) {
-            // Nobody keeps an eye on the nodes while nobody leads.
+            // Without a leader, no node monitors the group's members, so query their status directly.
             next = others.ask(asker, "/consensus/status", member -> true)
                     .compose(answers -> onThread(() -> view.look(answers)));
         } else {
@@ -283,7 +299,10 @@ final class LiveStream {
         return next;
     }
 
-    /** For whom other nodes are asked: if possible, not somebody whose token only this node knows. All see the same. */
+    /**
+     * Picks the request on whose behalf other nodes are queried. Prefers a caller who does not use this node's local
+     * token, which other nodes would reject. All viewers see the same data.
+     */
     private RequestContext knownElsewhere(RequestContext looker) {
         return Stream.concat(Stream.of(looker), viewers.stream().map(viewer -> viewer.request))
                 .filter(request -> request.caller().source() != Caller.Source.LOCAL_TOKEN)
@@ -298,7 +317,10 @@ final class LiveStream {
         });
     }
 
-    /** Viewers then get no news, which they show; nobody else hears of it. */
+    /**
+     * Logs a failure to build an update, at most once a minute. Otherwise only the viewers would notice that updates
+     * have stopped.
+     */
     private synchronized void logFailure(Throwable failure) {
         long now = node.moments().now().nanos();
         if (!closed && (failedNanos == null || now - failedNanos >= FAILURE_LOG_NANOS)) {
@@ -307,7 +329,7 @@ final class LiveStream {
         }
     }
 
-    /** Ends all streams, and lets nobody look on any more. */
+    /** Ends all event streams, and rejects new ones. */
     public synchronized void close() {
         closed = true;
         vertx.cancelTimer(notes);

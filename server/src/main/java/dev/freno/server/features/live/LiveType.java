@@ -8,7 +8,7 @@ import dev.freno.server.features.FeatureType;
 import dev.freno.server.features.Node;
 import dev.freno.server.http.routes.RouteTable;
 
-/** The page in the browser. */
+/** The feature that serves the web page, its live data, and the manual. */
 public final class LiveType implements FeatureType {
     @Override
     public Feature make(Node node) {
@@ -28,13 +28,13 @@ public final class LiveType implements FeatureType {
         public void addRoutes(RouteTable routes) {
             routes.add("/now", OBSERVE, live::now);
             routes.add("/events/stream", OBSERVE, live::stream);
-            // One folder for all files of the page but the first, so that their addresses can be relative, and work
+            // All files of the web page except index.html are under /page, so that their URLs can be relative and work
             // behind a path prefix.
             routes.waiting("/", OPEN, call -> page.file(call, "index.html"));
             routes.waiting("/page/:file", OPEN, call -> page.file(call, call.parameter("file")));
             routes.waiting("/page/vendor/:file", OPEN, call -> page.file(call, "vendor/" + call.parameter("file")));
             routes.waiting("/favicon.ico", OPEN, call -> page.file(call, "icon-ok.svg"));
-            // At an address with a slash at its end, other relative addresses lead to the same files.
+            // /docs needs its own index page, because relative links resolve differently without the trailing slash.
             routes.waiting("/docs", OPEN, call -> page.doc(call, "above/index.html"));
             routes.waiting("/docs/", OPEN, call -> page.doc(call, "index.html"));
             routes.waiting("/docs/:file", OPEN, call -> page.doc(call, call.parameter("file")));

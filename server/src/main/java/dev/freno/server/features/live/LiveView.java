@@ -39,19 +39,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link LiveSnapshot} of a node. What needs a memory it notes all the time, which costs next to nothing; all
- * else is looked at when somebody asks. For one thread, which may block.
+ * Maintains the node's {@link LiveSnapshot}. Data that needs a history, such as store loads, is sampled continuously at
+ * little cost. Everything else is read only when a client requests a snapshot. Used by one thread, which may block.
  */
 final class LiveView {
-    /** How often {@link #note} is to be called. */
+    /** The interval at which {@link #note} must be called. */
     static final Duration NOTE = Duration.ofMillis(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveView.class);
 
-    /** For so long the leader may be silent without its view being given up. */
+    /** How long a follower keeps showing the leader's last snapshot while the leader does not respond. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** Such events each node tells of itself, and its leader does not know. */
+    /** Topics of events that each node records locally, and that the leader's snapshot therefore lacks. */
     private static final Set<Topic> OF_EACH_NODE = Set.of(Topic.GROUP, Topic.CONFIGURATION, Topic.ACCESS);
 
     private static final int LEADER_IDS = 3;
@@ -62,7 +62,9 @@ final class LiveView {
     private final RecentChecks checks;
     private final Map<StoreKey, LoadHistory> loads = new HashMap<>();
 
-    /** The bugs that have kept a store from being shown, with its name: each is logged once. */
+    /**
+     * The store names and exception classes of rendering bugs that were already logged, so that each is logged once.
+     */
     private final Set<String> unreadable = new HashSet<>();
 
     private long stepMillis;
@@ -71,13 +73,13 @@ final class LiveView {
     private @Nullable Long leadsSince;
     private @Nullable Long noLeaderSince;
 
-    /** When each other node last answered, as far as somebody looked, wall clock. */
+    /** The wall-clock time of each node's last observed response. Updated only while snapshots are requested. */
     private final Map<String, Long> heardMillis = new HashMap<>();
 
     /**
-     * The ids of the leader's last answers that differ; none while this node shows what it sees itself. The leader is
-     * asked for all since the oldest of them: to those who name one of its two latest answers, a leader of version
-     * 1.0.0 shows only the newest part of a store's past.
+     * The ids of the last distinct snapshots received from the leader; empty while this node shows its own data.
+     * Changes are requested since the oldest id, because a leader of version 1.0.0 sends only the newest part of a
+     * store's load history to clients that name one of its two latest snapshots.
      */
     private final Deque<String> leaderIds = new ArrayDeque<>();
 
@@ -101,7 +103,7 @@ final class LiveView {
         return leaderIds.size() == LEADER_IDS ? "/now?after=" + leaderIds.peek() : "/now";
     }
 
-    /** Remembers how the stores are, what was asked, and who leads. */
+    /** Samples the load of each store, the check counters, and the current leader. */
     void note() {
         Moment now = node.moments().now();
         String latest = node.group().status().leader();
@@ -135,8 +137,8 @@ final class LiveView {
     }
 
     /**
-     * Looks at one store. A bug that shows only there must not hide the others: it is logged once, and this returns
-     * false.
+     * Runs an action for one store, so that a bug that affects only this store does not hide the other stores. If the
+     * action throws, logs the exception once and returns false.
      */
     private boolean lookAt(StoreKey store, Runnable look) {
         try {
@@ -155,16 +157,19 @@ final class LiveView {
     }
 
     /**
-     * Looks at all that this node sees itself.
+     * Rebuilds the snapshot from this node's own data.
      *
-     * @param others whether they answer this node, for the time in which there is no leader that knows it; else empty
+     * @param others the other nodes' replies, which show which nodes are up while there is no leader; otherwise empty
      */
     void look(List<OtherNodes.PeerReply> others) {
         begin();
         lookHere(others, node.group().isLeading());
     }
 
-    /** Looks at what the leader has told: only it is asked by the apps, and looks at the stores all the time. */
+    /**
+     * Rebuilds the snapshot from the leader's reply, because only the leader sees the apps' checks and probes the
+     * stores continuously. Falls back to local data if the leader does not respond.
+     */
     void lookAtLeader(List<OtherNodes.PeerReply> answers) {
         begin();
         long now = node.moments().now().nanos();
@@ -191,16 +196,15 @@ final class LiveView {
         }
     }
 
-    /** With what every node knows by itself. */
+    /** Starts a new snapshot version with the rules, which every node has locally. */
     private void begin() {
         note();
         checks.read();
         long now = node.moments().now().epochMillis();
         snapshot.begin(now);
         Rules rules = node.group().rules().activeAt(now);
-        // What an alert holds is shown in the place of a rule that refuses less. An operator who undoes a change wants
-        // that
-        // rule back.
+        // An alert's rule is shown instead of an operator's weaker rule for the same app. The hidden rule is sent too,
+        // so that an operator who undoes a change can restore it.
         List<Throttle> shown = List.copyOf(AppRule.byName(rules.throttles()));
         putRules("Rules", shown);
         Set<String> ofAlerts = shown.stream()
@@ -216,7 +220,10 @@ final class LiveView {
         putRules("Exempt", rules.exemptions());
     }
 
-    /** With the leader's name only if one has answered, or this node leads: else no check can be answered here. */
+    /**
+     * Fills the snapshot from local data. The leader is named only if it has responded or is this node, because
+     * otherwise this node cannot answer checks.
+     */
     private void lookHere(List<OtherNodes.PeerReply> others, boolean hasLeader) {
         leaderIds.clear();
         putHead(hasLeader ? leader : null, hasLeader ? leadsSince : null, noLeaderSince);
@@ -227,9 +234,9 @@ final class LiveView {
     }
 
     /**
-     * Puts who tells this, and who leads.
+     * Adds this node's name and status, and the current leader, to the snapshot.
      *
-     * @param name null where nobody is known to lead
+     * @param name the leader's name, or null if no leader is known
      */
     private void putHead(@Nullable String name, @Nullable Long since, @Nullable Long nobodySince) {
         JsonWriter head = JsonWriter.object()
@@ -285,7 +292,7 @@ final class LiveView {
     private void putStores() {
         List<LiveStore> all = node.stores().all();
         Map<String, Integer> namesakes = new HashMap<>();
-        // Whose checks wait for stores that refuse writes. With the others it is a rule that holds them.
+        // Collect the waiting checks only of stores that refuse writes. On other stores, checks wait because of a rule.
         Map<StoreKey, List<Waiting.App>> waitingChecks = new HashMap<>();
         for (LiveStore store : all) {
             StoreKey key = store.key();
@@ -331,8 +338,8 @@ final class LiveView {
     }
 
     /**
-     * The apps that rules refuse at present, folded: those that are refused by one that has ended are not held any
-     * more.
+     * Returns the case-folded names of the apps with an active throttle rule. An app whose rule has expired no longer
+     * counts as throttled.
      */
     private Set<String> throttled() {
         return node.group().rules().activeAt(node.moments().now().epochMillis()).throttles().stream()
@@ -341,10 +348,11 @@ final class LiveView {
                 .collect(Collectors.toSet());
     }
 
-    /** The apps that have to wait on a store because of a rule, and not because of the store. */
+    /** Returns the apps that wait on a store because of a throttle rule rather than the store's state. */
     private List<String> heldByRules(
             StoreKey store, Set<String> denied, List<String> waitForStore, Set<String> throttled) {
-        // A check that waits is counted only when it is answered. If the store takes writes, it waits for a rule.
+        // Include pending checks, which are not counted until they are answered. If the store allows writes, they wait
+        // because of a rule.
         return Stream.concat(
                         denied.stream(),
                         node.checker().waiting().apps(store).stream().map(Waiting.App::name))
@@ -382,7 +390,10 @@ final class LiveView {
         });
     }
 
-    /** Takes what the leader has told since the last time: whole stores and apps, as they are. */
+    /**
+     * Copies the changes from the leader's {@code /now} response into the snapshot. Stores and apps are copied
+     * unmodified.
+     */
     private void take(Fields told) {
         if (told.has("Node")) {
             if (!told.text("Node").equals(told.text("Leader"))) {
@@ -406,7 +417,7 @@ final class LiveView {
         takeItems(told, "Apps", snapshot.apps);
         for (Fields event : told.all("Events")) {
             Entry entry = Entry.of(event);
-            // An event that this version does not know is left out.
+            // Skip events that this version of freno cannot parse.
             if (entry != null) {
                 snapshot.add(entry);
             }

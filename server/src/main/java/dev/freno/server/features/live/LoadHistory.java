@@ -6,7 +6,9 @@ import dev.freno.server.stores.check.Refusal;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The worst load of a store in each {@link #STEP} of the last quarter of an hour. For one thread. */
+/**
+ * A store's highest load in each {@link #STEP} of the last 15 minutes, for the charts of the web page. Not thread-safe.
+ */
 final class LoadHistory {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -14,7 +16,7 @@ final class LoadHistory {
 
     private static final int STEPS = (int) Duration.ofMinutes(15).dividedBy(STEP);
 
-    /** The newest last; NaN where there was no value. */
+    /** The highest load of each completed step, oldest first; NaN for steps in which the store lacked a value. */
     private final float[] loads = new float[STEPS];
 
     private long step;
@@ -28,13 +30,13 @@ final class LoadHistory {
     }
 
     /**
-     * Takes note of how the store is.
+     * Records the store's current load.
      *
-     * @param load NaN where it has no value
+     * @param load NaN if the store has no value
      */
     void add(long nowMillis, float load) {
         long now = nowMillis / STEP.toMillis();
-        // The wall clock may have been put back: then this step goes on.
+        // If the wall clock was set back, this loop does not run, and the current step continues.
         for (long missing = Math.min(now - step, STEPS); missing > 0; missing--) {
             System.arraycopy(loads, 1, loads, 0, STEPS - 1);
             loads[STEPS - 1] = worst == Float.NEGATIVE_INFINITY ? Float.NaN : worst;
@@ -42,10 +44,13 @@ final class LoadHistory {
             worst = Float.NEGATIVE_INFINITY;
         }
         step = now;
-        worst = Math.max(worst, load); // NaN where one of them is
+        worst = Math.max(worst, load); // NaN if either argument is NaN
     }
 
-    /** Since when the store refuses writes, wall clock: the same for as long as it does, also if the clock is put right. Null if it takes them. */
+    /**
+     * Returns the wall-clock time since which the store has refused writes, or null if it allows writes. The result
+     * stays constant during one refusal, even if the clock is adjusted.
+     */
     @Nullable Long sinceMillis(Refusal refusal, Moment now) {
         long since = refusal.sinceNanos();
         if (since != refusesSinceNanos && since != Refusal.NEVER) {
@@ -55,12 +60,12 @@ final class LoadHistory {
         return since == Refusal.NEVER ? null : refusesSinceMillis;
     }
 
-    /** How many steps have ended since 1970. */
+    /** Returns the number of the current step, counted from the Unix epoch. */
     long step() {
         return step;
     }
 
-    /** The load of the last step that has ended; NaN where there is none. */
+    /** Returns the load of the last completed step, or NaN if there is none. */
     double last() {
         return known == 0 ? Double.NaN : rounded(loads[STEPS - 1]);
     }

@@ -24,11 +24,15 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The page at {@code /}, and the documentation at {@code /docs}. Their files are open to all, since they hold no data: what
- * the page shows comes from other routes, each with its own level. Thread-safe.
+ * Serves the static files of the web page at {@code /} and of the manual at {@code /docs}. The files need no login
+ * because they contain no data: the page loads its data from other routes, which have their own access levels.
+ * Thread-safe.
  */
 final class PageRoutes {
-    /** Nothing but this node's own files and answers, no inline script or style, and no frame around it. */
+    /**
+     * The Content-Security-Policy: only this node's own resources, no inline scripts or styles, and no embedding in
+     * frames.
+     */
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; font-src 'self'; "
                     + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -45,15 +49,15 @@ final class PageRoutes {
             Pattern.compile("\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))", Pattern.CASE_INSENSITIVE);
     private static final int TAG_BYTES = 12;
 
-    /** The files of a folder. They are read when somebody looks at one of them for the first time. */
+    /** Cached static files by folder and name. A whole folder is loaded at the first request for one of its files. */
     private final Map<String, Map<String, PageFile>> folders = new ConcurrentHashMap<>();
 
     /**
-     * A file as it is sent.
+     * A static file, ready to be sent.
      *
-     * @param type its content type
-     * @param zipped the same bytes by gzip, null where that is not shorter
-     * @param tag another one for other bytes
+     * @param type the content type
+     * @param zipped the gzip-compressed content, or null if compression does not make it smaller
+     * @param tag a hash of the content, used as the ETag
      */
     private record PageFile(
             String type, Buffer plain, @Nullable Buffer zipped, String tag) {}
@@ -74,7 +78,10 @@ final class PageRoutes {
         return answer(call.context().request(), file);
     }
 
-    /** Browsers keep the files, and ask each time whether they are still good: so after an upgrade nobody sees old ones. */
+    /**
+     * Sends a static file. Browsers may cache the file but must revalidate it on each use, so they never show old files
+     * after an upgrade.
+     */
     private static Answer answer(HttpServerRequest request, PageFile file) {
         HttpServerResponse response = request.response()
                 .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache")
@@ -108,7 +115,7 @@ final class PageRoutes {
     private static Map<String, PageFile> read(String folder) throws IOException, NoSuchAlgorithmException {
         List<String> names = PAGE_FILES;
         if (folder.equals(DOCS)) {
-            // There are none where freno was built without documentation.
+            // files.txt is absent if freno was built without the manual.
             names = PageRoutes.class.getResource(DOCS + "files.txt") == null
                     ? List.of()
                     : new String(bytes(DOCS + "files.txt"), StandardCharsets.UTF_8)

@@ -22,43 +22,48 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What apps have asked lately: how many checks a minute, how those are answered by now, and who waits for which store. As many apps
- * and stores as {@link CheckCounters} tells apart. For one thread.
+ * Statistics of recent checks for the web page: checks per minute for each app and store, their outcomes, and which
+ * apps are waiting. Tracks as many apps and stores as {@link CheckCounters} does. Not thread-safe.
  */
 final class RecentChecks {
-    /** How often {@link #endStep} is to be called. */
+    /** The interval at which {@link #endStep} must be called. */
     static final Duration STEP = Duration.ofSeconds(5);
 
     private static final int STEPS = (int) Duration.ofMinutes(1).dividedBy(STEP);
 
-    /** An app waits for a store that has refused it within so many steps, even if the store takes writes again. */
+    /**
+     * An app is shown as waiting for this many steps after a store refused it, even if the store allows writes again.
+     */
     private static final int WAITS_STEPS = 2;
 
-    /** A refusal holds an app for so many steps: the longest rest that freno asks for, and a little. */
+    /**
+     * Number of steps for which a refused app counts as throttled: the longest {@code Retry-After} that freno sends,
+     * plus ten seconds.
+     */
     private static final int HELD_STEPS =
             (int) Duration.ofSeconds(RetryAfter.LONGEST_SECONDS + 10).dividedBy(STEP);
 
-    /** After so many steps without a check an app is forgotten. */
+    /** Number of steps without a check after which an app is removed from the statistics. */
     private static final int KEPT_STEPS = (int) Duration.ofMinutes(5).dividedBy(STEP);
 
     private final Consumer<CheckCountConsumer> checks;
     private final NavigableMap<String, NavigableMap<StoreKey, Tally>> apps = new TreeMap<>();
     private int knownSteps = 1;
 
-    /** The checks of an app on a store: by who answered, those of each step, the newest first. */
+    /** The check counts of one app on one store, by outcome and by step, newest step first. */
     private static final class Tally {
         private final long[] allowed = new long[STEPS];
         private final long[] byRule = new long[STEPS];
         private final long[] byStore = new long[STEPS];
         private int silentSteps;
 
-        /** How long ago a rule refused the app, if it was not allowed since. */
+        /** Steps since a rule last refused the app, or {@link #HELD_STEPS} if a check was allowed since. */
         private int deniedSteps = HELD_STEPS;
 
-        /** How long ago the store refused the app, if it was not answered otherwise since. */
+        /** Steps since the store last refused the app, or {@link #HELD_STEPS} if a check had another outcome since. */
         private int refusedSteps = HELD_STEPS;
 
-        /** Those that are not answered yet: the store has refused them, and they wait. */
+        /** Number of the app's pending checks that wait for the store to allow writes. */
         private int waiting;
 
         private static long sum(long[] steps, int from, int to) {
@@ -73,7 +78,10 @@ final class RecentChecks {
             return waiting + sum(byStore, 0, WAITS_STEPS);
         }
 
-        /** All of the last minute, shared out as the newest of them were answered: a store that turns bad shows at once. */
+        /**
+         * Returns the checks per minute that were allowed, refused by a rule, and refused by the store. The minute's
+         * total is split like the newest checks, so that a store that starts refusing shows at once.
+         */
         private long[] aMinute(int knownSteps) {
             int from = 0;
             while (from < STEPS - WAITS_STEPS && sum(from, from + WAITS_STEPS) == 0) {
@@ -93,7 +101,7 @@ final class RecentChecks {
         this.checks = counters.reader();
     }
 
-    /** Takes note of what was counted until now. */
+    /** Adds the checks that were counted since the previous call. */
     void read() {
         checks.accept(this::add);
     }
@@ -122,7 +130,10 @@ final class RecentChecks {
         return apps.computeIfAbsent(app, name -> new TreeMap<>()).computeIfAbsent(store, key -> new Tally());
     }
 
-    /** Takes note of who waits for which store by now: a check counts only when it is answered, a minute later perhaps. */
+    /**
+     * Records the checks that are currently waiting. The counters include such a check only when it is answered, which
+     * may be a minute later.
+     */
     void noteWaiting(Map<StoreKey, List<Waiting.App>> waiting) {
         apps.values().forEach(stores -> stores.values().forEach(tally -> tally.waiting = 0));
         waiting.forEach((store, all) -> all.stream()
@@ -153,12 +164,12 @@ final class RecentChecks {
         apps.values().removeIf(Map::isEmpty);
     }
 
-    /** Puts what each app asks into the snapshot: checks a minute of each store. */
+    /** Adds each app's checks per minute on each store to the snapshot. */
     void put(LiveSnapshot snapshot) {
         apps.forEach((app, stores) -> {
             Map<StoreKey, long[]> now = new TreeMap<>();
             stores.forEach((store, tally) -> now.put(store, tally.aMinute(knownSteps)));
-            // A tenth more or less need not be told.
+            // Compare rates on a logarithmic scale, so that most changes below 10 % are not sent to clients.
             List<?> look = now.entrySet().stream()
                     .map(each -> List.of(
                             each.getKey(),
@@ -181,7 +192,7 @@ final class RecentChecks {
         snapshot.apps.retain(apps::containsKey);
     }
 
-    /** The apps that rules refuse on each store: those that were not allowed since, and may only rest. */
+    /** Returns, for each store, the apps that a rule refused recently and that have not been allowed since. */
     Map<StoreKey, Set<String>> denied() {
         Map<StoreKey, Set<String>> denied = new HashMap<>();
         apps.forEach((app, stores) -> stores.forEach((store, tally) -> {
@@ -193,9 +204,10 @@ final class RecentChecks {
     }
 
     /**
-     * The apps that each store refuses at present, those with most checks first.
+     * Returns, for each store, the apps that the store currently refuses, ordered by refused checks, most first.
      *
-     * @param refusing the stores that refuse writes now: apps that rest between two checks still wait for them
+     * @param refusing the stores that refuse writes now; on these, apps that sleep between two checks also count as
+     *     waiting
      */
     Map<StoreKey, List<String>> waiting(Set<StoreKey> refusing) {
         Map<StoreKey, NavigableMap<String, Long>> refused = new HashMap<>();

@@ -31,23 +31,23 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How a store and its hosts look at one moment, as a part of the {@link LiveSnapshot}. Pure. */
+/** Renders the current state of a store and its hosts as a JSON fragment of the {@link LiveSnapshot}. Pure. */
 public final class StoreLook {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long OLD_INVENTORY_NANOS = Duration.ofMinutes(2).toNanos();
 
-    /** So often each store is told at least, so that nobody has to guess how its past goes on. */
+    /** Each store is resent at least once in this many load-history steps, so that the client's chart stays current. */
     private static final int STEPS_UNTOLD = 6;
 
     private StoreLook() {}
 
     /**
-     * A host, for the metric that decides.
+     * One host's state for one metric, as the web page shows it.
      *
-     * @param ageMillis how old its value is, or for how long it has had none; null where it was not read yet
-     * @param failure ends a sentence that begins with the host; null where it gives a value
-     * @param detail what is known of the reason of the value, or of its lack
-     * @param why it does not count, in a word; null if it does
+     * @param ageMillis age of the value, or how long the host has been failing; null before the first probe
+     * @param failure the problem, as a phrase that follows the host's name; null if the host has a usable value
+     * @param detail further explanation of the value or of the failure
+     * @param why the {@link HostStatus} that excludes the host from the store's value; null if the host counts
      */
     private record Host(
             String name,
@@ -58,11 +58,11 @@ public final class StoreLook {
             @Nullable String why) {}
 
     /**
-     * Puts a store into the snapshot.
+     * Adds a store's current state to the snapshot.
      *
-     * @param shortName as it is called where that is clear
-     * @param waiting the apps that are refused there at present, those with most checks first
-     * @param held the apps that rules refuse there
+     * @param shortName the store's name, without its type if that is unambiguous
+     * @param waiting the apps that the store currently refuses, ordered by refused checks, most first
+     * @param held the apps that rules refuse on this store
      */
     static void put(
             LiveSnapshot snapshot,
@@ -77,7 +77,8 @@ public final class StoreLook {
         Verdict.Measured verdict = report.lastKnown(now).verdict(now);
         Verdict.Dependency blocker = verdict.blocker();
         Finding decisive = VerdictText.telling(verdict);
-        // By its name: what decides need not be one of the findings, such as that the primary is read-only.
+        // Look up the metric by name, because the decisive finding, such as a read-only primary, may not be in the
+        // list.
         int index = verdict.findings().stream().map(Finding::metric).toList().indexOf(decisive.metric());
         MetricSpec metric = state.spec().metrics().get(index);
         String name = state.spec().key().toString();
@@ -104,7 +105,7 @@ public final class StoreLook {
                 .map(host -> host(host, metric, dormant, report.failsSinceNanos(metric, host.host()), now))
                 .toList();
         Map<MetricSpec, List<Host>> others = new LinkedHashMap<>();
-        // That of the replicas, even if a metric of the primary comes first.
+        // Find the first metric that is read from the replicas, even if a metric of the primary comes before it.
         MetricSpec first = state.spec().metrics().stream()
                 .filter(one -> one.ask().isOfHosts())
                 .findFirst()
@@ -124,7 +125,8 @@ public final class StoreLook {
             }
         }
 
-        // All but ages and small moves. Which host is the worst of a store that is well means nothing.
+        // Resend the store when any of these values changes. Ages and small changes are ignored, and so is the worst
+        // host of a healthy store.
         List<@Nullable Object> look = new ArrayList<@Nullable Object>(Arrays.<@Nullable Object>asList(
                 shortName,
                 metric,
@@ -180,7 +182,10 @@ public final class StoreLook {
         });
     }
 
-    /** Puts a store of which a bug in freno hides the rest: its name, and whether it refuses writes. */
+    /**
+     * Adds a placeholder for a store that cannot be rendered because of a bug in freno, with its name and whether it
+     * refuses writes.
+     */
     static void putUnreadable(
             LiveSnapshot snapshot, StoreKey store, String shortName, LoadHistory history, @Nullable Long since) {
         List<@Nullable Object> look = Arrays.<@Nullable Object>asList(shortName, since, history.step());
@@ -210,7 +215,10 @@ public final class StoreLook {
                 .put("Why", host.why);
     }
 
-    /** Moves by a step when a value does by some 5 % of its threshold or, above that, of itself. */
+    /**
+     * Quantizes a value for change detection, in steps of 5 % of the threshold, or about 5 % of the value above the
+     * threshold.
+     */
     private static @Nullable Long notch(@Nullable Double value, double threshold) {
         if (value == null) {
             return null;
@@ -245,7 +253,10 @@ public final class StoreLook {
         };
     }
 
-    /** Why a store has no host that counts; null if it has one, or if the reason is not known. */
+    /**
+     * Explains why none of a store's hosts counts towards its value. Returns null if a host counts or the cause is
+     * unknown.
+     */
     private static @Nullable String withoutHosts(InventoryState inventory, Reason reason) {
         if (inventory.isFailing()) {
             return inventory.hosts() == 0 ? "it has no hosts yet: " + inventory.failure() : null;
@@ -255,7 +266,10 @@ public final class StoreLook {
                 : null;
     }
 
-    /** What an operator should know although nobody may have to wait for it; null for nothing. */
+    /**
+     * Returns a warning for operators about a problem that need not block writes, such as failing host discovery, or
+     * null if there is none.
+     */
     static @Nullable String hint(StoreReport report, Moment now) {
         InventoryState inventory = report.inventory();
         Long confirmed = inventory.confirmedAtNanos();
@@ -281,7 +295,7 @@ public final class StoreLook {
                 .orElse(report.unwatched());
     }
 
-    /** Ends a sentence that begins with the host. */
+    /** Describes a probe failure as a phrase that follows the host's name, such as "cannot be reached". */
     static String text(FailureKind failure) {
         return switch (failure) {
             case CONNECT -> "cannot be reached";

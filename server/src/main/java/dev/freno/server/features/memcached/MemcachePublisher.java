@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the values of all stores to memcached while this node leads. Without servers it does nothing. Thread-safe; each server has a
- * thread of its own, so that none waits for another, and nothing else for any of them.
+ * Publishes the values of all stores to the configured memcached servers while this node is the leader. Thread-safe.
+ * Each memcached server has its own thread, so a slow server delays neither the other servers nor the rest of freno.
  */
 final class MemcachePublisher implements Feature {
-    /** How long {@link #close} waits for the entries to be deleted. */
+    /** How long {@link #close} waits for the memcached entries to be deleted. */
     static final Duration CLOSE_LIMIT = Duration.ofMillis(1_500);
 
     private static final Logger LOG = LoggerFactory.getLogger(MemcachePublisher.class);
@@ -31,9 +31,9 @@ final class MemcachePublisher implements Feature {
     private volatile boolean isClosed;
 
     /**
-     * Prepares to publish; nothing happens before {@link #start}.
+     * Creates the publisher, which connects to memcached only after {@link #start}.
      *
-     * @param leading whether this node may answer for its group; asked again and again
+     * @param leading whether this node is currently the leader; polled continuously
      */
     MemcachePublisher(
             MemcacheSettings settings, Stores stores, Checker checker, BooleanSupplier leading, Moments moments) {
@@ -76,19 +76,20 @@ final class MemcachePublisher implements Feature {
         servers.forEach(server -> server.addTo(metrics));
     }
 
-    /** Deletes the entries; those of a server that does not answer expire by themselves. */
+    /** Starts deleting the published entries. Entries on an unreachable memcached server expire by themselves. */
     @Override
     public synchronized void stop() {
         if (!isClosed) {
             isClosed = true;
             for (MemcacheServer server : servers) {
                 server.worker().execute(server::retreat);
-                server.worker().close(Duration.ZERO); // it works that off, and all of them at the same time
+                // Does not wait, so that all servers run their queued deletes in parallel.
+                server.worker().close(Duration.ZERO);
             }
         }
     }
 
-    /** Blocks until the entries are deleted, for {@link #CLOSE_LIMIT} at most. Idempotent. */
+    /** Waits up to {@link #CLOSE_LIMIT} until the published entries are deleted. Idempotent. */
     @Override
     public void close() {
         stop();

@@ -29,33 +29,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the entries of one memcached server as they should be, while this node leads: each value is written every {@link #TICK}, and
- * deleted when freno no longer knows it. Confined to one thread, which it may block.
+ * Keeps the entries on one memcached server up to date while this node is the leader. Each store's value is written
+ * every {@link #TICK}, and is deleted when it is no longer valid. Confined to one thread, which may block.
  *
- * <p>The server has to answer each batch before the next one is made of what is known then. So there is no queue: what a server that was
- * away gets to see at last is the newest state. A server first has to answer deletes before it is given values, so that one that accepts
- * connections and does not read, a frozen one for example, holds no more than one batch of values, from before it froze.
+ * <p>The next batch is built from current values only after the server has acknowledged the previous batch. Nothing is
+ * queued, so a server that comes back receives only the newest state. A new connection must acknowledge deletes before
+ * it gets any values. A frozen server that accepts connections without reading therefore buffers at most one batch of
+ * values, from before it froze.
  */
 final class MemcacheServer {
-    /** How often to write: memcached counts in whole seconds of its own, so that an entry may vanish right after it was written. */
+    /**
+     * Interval between writes. It is short because memcached expires entries on whole seconds of its own clock, so an
+     * entry can vanish right after it was written.
+     */
     static final Duration TICK = Duration.ofMillis(20);
 
-    /** The least time between two attempts to connect. */
+    /** Minimum time between two attempts to connect to memcached. */
     static final Duration RETRY = Duration.ofMillis(500);
 
-    /** The most writes that are sent before the server has to answer. */
+    /** Maximum number of commands sent before waiting for memcached's reply. */
     static final int MAX_BATCH = 500;
 
-    /** Where nothing is to be written for so long, something harmless is, to see whether the server is there. */
+    /** After this long without a write, a harmless delete is sent to test the connection to memcached. */
     static final Duration IDLE = Duration.ofSeconds(1);
 
     /**
-     * For so long after a write or a new connection an entry may turn up that should not be there, be it of another node or from a buffer
-     * on the way.
+     * How long an entry without a valid value keeps being deleted after the last write or a new connection. In this
+     * time, a stale write from another node or from a network buffer may still arrive.
      */
     static final Duration DOUBT = Duration.ofSeconds(3);
 
-    /** The longest key that memcached takes. */
+    /** The maximum key length that memcached accepts. */
     private static final int MAX_KEY_BYTES = 250;
 
     private static final int DECIMALS = 6;
@@ -85,15 +89,15 @@ final class MemcacheServer {
     private final LongAdder deletes = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
-    /** The entry of one store. */
+    /** The state of one store's entry in memcached. */
     private final class Entry {
         private final String key;
         private final StoreKey store;
 
-        /** What memcached has, as far as is known; NaN for nothing. */
+        /** The value last written to memcached, or NaN if the entry was deleted or never written. */
         private double value = Double.NaN;
 
-        /** The value as text: to format it anew each time would cost more than all the rest. */
+        /** The value as text, cached because formatting it for every write would dominate the cost of publishing. */
         private String decimals = "";
 
         private long doubtUntilNanos;
@@ -103,7 +107,7 @@ final class MemcacheServer {
             this.store = store;
         }
 
-        /** What has to be written now, null for nothing. */
+        /** Returns the set or delete command that this entry needs now, or null for none. */
         private @Nullable Write due(Moment now) {
             LiveStore live = stores.find(store);
             Publication found = live == null ? null : Publication.of(live, stores, checker, now);
@@ -117,7 +121,8 @@ final class MemcacheServer {
                 doubtUntilNanos = now.nanos() + DOUBT.toNanos();
                 return new Write(key, now.epochMillisOf(found.atNanos()) + ":" + decimals);
             }
-            // A value that is late expires in time by itself.
+            // A value that is about to become stale is neither rewritten nor deleted, because its entry expires in
+            // time.
             boolean isLeft = found != null && found.value() == value;
             return isLeft || !isInDoubt(now) ? null : delete();
         }
@@ -138,10 +143,11 @@ final class MemcacheServer {
     }
 
     /**
-     * Connects to nothing yet.
+     * Creates the writer for one memcached server, without connecting yet.
      *
-     * @param name one of the configured servers; one that is listed several times has the keys of all its places
-     * @param leading whether this node may answer for its group; asked again and again
+     * @param name one of the configured servers; a server that is listed several times gets the keys of all its
+     *     positions
+     * @param leading whether this node is currently the leader; polled continuously
      */
     MemcacheServer(
             MemcacheSettings settings,
@@ -166,26 +172,32 @@ final class MemcacheServer {
         return name;
     }
 
-    /** What it does is done there. */
+    /** Returns the thread on which all I/O with this memcached server runs. */
     Worker worker() {
         return worker;
     }
 
-    /** The server of a key, as an index into the configured ones: its CRC-32 (IEEE) modulo their number, as in gomemcache. */
+    /**
+     * Returns the index of the memcached server that holds a key: the key's CRC-32 (IEEE) modulo the number of servers,
+     * as in gomemcache.
+     */
     static int serverOf(String key, int servers) {
         CRC32 checksum = new CRC32();
         checksum.update(key.getBytes(StandardCharsets.UTF_8));
         return (int) (checksum.getValue() % servers);
     }
 
-    /** Whether memcached takes it as a key: not too long, no blanks or control characters. */
+    /** Returns whether a text is a valid memcached key: at most 250 bytes, without spaces or control characters. */
     static boolean isKey(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length <= MAX_KEY_BYTES
                 && text.chars().allMatch(c -> c > ' ' && c != 0x7f);
     }
 
-    /** Has an entry for each store whose key belongs to this server, and for as long as there may be one of a store that is gone. */
-    @SuppressWarnings("ReferenceEquality") // the list is another one whenever the stores are
+    /**
+     * Tracks an entry for each store whose key maps to this server. A removed store's entry is tracked while memcached
+     * may still hold it.
+     */
+    @SuppressWarnings("ReferenceEquality") // the list is replaced whenever the stores change
     private void findStores(Moment now) {
         entries.values().removeIf(entry -> !entry.isInDoubt(now) && stores.find(entry.store) == null);
         List<LiveStore> all = stores.all();
@@ -222,12 +234,15 @@ final class MemcacheServer {
                 now.nanos() + DOUBT.toNanos();
     }
 
-    /** Begins; once. */
+    /** Starts the periodic writes to memcached. Called once. */
     void start() {
         worker.repeatAfter(TICK, this::tick);
     }
 
-    /** Does what is to be done now. */
+    /**
+     * Runs one publishing cycle: connects or writes the current values, or withdraws the entries if this node is not
+     * the leader.
+     */
     void tick() {
         Moment now = moments.now();
         findStores(now);
@@ -263,7 +278,7 @@ final class MemcacheServer {
         isConnected = true;
         outage.ends();
         LOG.info("memcached {}: connected, the values of {} stores go there", name, entries.size());
-        // It may have taken long.
+        // Read the clock again, because connecting may have taken a long time.
         long doubtUntilNanos = moments.now().nanos() + DOUBT.toNanos();
         entries.values().forEach(entry -> entry.doubtUntilNanos = doubtUntilNanos);
     }
@@ -279,8 +294,9 @@ final class MemcacheServer {
     }
 
     /**
-     * Has the server execute what is due, or delete all entries. What is in a batch is determined right before it: the one before takes
-     * time, and this node may not lead any more, or a value not be good for another second.
+     * Sends the pending commands, or deletes all entries, in batches. Each batch is built just before it is sent,
+     * because during the previous batch this node may have lost leadership, or a value may have come close to being
+     * stale.
      */
     private void execute(MemcacheSocket open, boolean deletesAll) throws IOException {
         List<Entry> all = List.copyOf(entries.values());
@@ -308,7 +324,10 @@ final class MemcacheServer {
         deletes.add(batch.size() - values);
     }
 
-    /** Deletes the entries, which are no longer this node's to keep, and closes the connection. */
+    /**
+     * Deletes this node's entries from memcached and closes the connection, as when leadership is lost or the node
+     * stops.
+     */
     void retreat() {
         MemcacheSocket open = connection;
         if (open != null) {
@@ -335,7 +354,7 @@ final class MemcacheServer {
         return e instanceof IOException && e.getMessage() != null ? e.getMessage() : e.toString();
     }
 
-    /** Any thread. One to which no key belongs has nothing to tell. */
+    /** Writes the metrics of this memcached server, unless no key maps to it. May be called on any thread. */
     void addTo(MetricWriter metrics) {
         if (isUsed) {
             metrics.add("freno_memcache_connected", isConnected ? 1 : 0, name);

@@ -5,7 +5,7 @@ import dev.freno.server.config.FeatureSettings;
 import dev.freno.server.config.Section;
 import java.util.List;
 
-/** Where values are published. */
+/** The memcached servers to which store values are published, and the prefix of the keys. */
 record MemcacheSettings(List<String> servers, String path) implements FeatureSettings {
     static final String KEYS = """
         MemcacheServers | list of strings: `host`, `host:port` | [] | original | servers that get the [value of each store](http.md#values-in-memcached), on port 11211 by default; their order decides which server has which key
@@ -14,7 +14,7 @@ record MemcacheSettings(List<String> servers, String path) implements FeatureSet
 
     private static final int DEFAULT_PORT = 11211;
 
-    /** The longest first part of a key: a key of 250 bytes also holds a store's type and name. */
+    /** Maximum length of the key prefix, which leaves room for a store's type and name in memcached's 250-byte keys. */
     private static final int MAX_PATH = 100;
 
     static MemcacheSettings read(Section root) {

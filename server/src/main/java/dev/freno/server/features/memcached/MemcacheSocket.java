@@ -13,14 +13,14 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to one memcached server, in its text protocol. For one thread. */
+/** A connection to one memcached server, using the text protocol. Not thread-safe. */
 class MemcacheSocket implements AutoCloseable {
-    /** How long a server may take to accept a connection, and to answer a batch. */
+    /** Timeout for connecting to memcached, and for the reply to a batch of commands. */
     static final Duration LIMIT = Duration.ofMillis(500);
 
     /**
-     * More than a batch of the longest keys takes, and no more than Linux grants. Each batch is answered before the next one is sent, so
-     * that there is always room for a whole one: a server that does not read cannot hold up a thread that writes.
+     * The socket's send buffer is larger than a full batch with the longest keys, and within Linux's default limit.
+     * Each batch is acknowledged before the next is sent, so a write never blocks, even if the server stops reading.
      */
     private static final int SEND_BUFFER_BYTES = 200_000;
 
@@ -28,16 +28,16 @@ class MemcacheSocket implements AutoCloseable {
 
     private final Socket socket;
 
-    /** Connects to memcached servers. Thread-safe. */
+    /** Opens connections to memcached servers. Thread-safe. */
     @FunctionalInterface
     interface Connector {
         MemcacheSocket connect(InstanceKey server, int attempt) throws IOException;
     }
 
     /**
-     * One change of one entry.
+     * A memcached set or delete command for one key.
      *
-     * @param value what the entry holds from now on, for {@link Publication#LIFETIME} at most; null deletes it
+     * @param value the new value, which expires within {@link Publication#LIFETIME}; null deletes the entry
      */
     record Write(String key, @Nullable String value) {}
 
@@ -46,10 +46,10 @@ class MemcacheSocket implements AutoCloseable {
     }
 
     /**
-     * Connects. Blocks for as long as looking up the name takes, and a bounded time beyond that.
+     * Connects to a memcached server. Blocks for the DNS lookup, and then for at most {@link #LIMIT}.
      *
-     * @param attempt counts the attempts; a name with several addresses has them tried in turn
-     * @throws IOException saying why there is no connection
+     * @param attempt the attempt's number, used to try the addresses of a host name in turn
+     * @throws IOException if the connection fails, with the cause in the message
      */
     static MemcacheSocket connect(InstanceKey server, int attempt) throws IOException {
         Socket socket = new Socket();
@@ -58,7 +58,7 @@ class MemcacheSocket implements AutoCloseable {
             InetAddress address = addresses[Math.floorMod(attempt, addresses.length)];
             socket.setSendBufferSize(SEND_BUFFER_BYTES);
             socket.setTcpNoDelay(true);
-            socket.setSoLinger(true, 0); // what is not sent when it is closed would be an old value later
+            socket.setSoLinger(true, 0); // discard unsent data on close, because it would deliver stale values later
             socket.setSoTimeout((int) LIMIT.toMillis());
             socket.connect(new InetSocketAddress(address, server.port()), (int) LIMIT.toMillis());
             return new MemcacheSocket(socket);
@@ -71,14 +71,14 @@ class MemcacheSocket implements AutoCloseable {
     }
 
     /**
-     * Has the server execute these in their order. Blocks until it has, for a bounded time.
+     * Sends commands to memcached, and waits for a bounded time until all have been executed in order.
      *
-     * @param batch not empty
-     * @throws IOException if that is not certain; the connection is of no use any more
+     * @param batch at least one command
+     * @throws IOException if the execution was not confirmed; the connection must then be discarded
      */
     void execute(List<Write> batch) throws IOException {
-        // memcached executes what comes over one connection in its order: the reply to the last one says that all is
-        // done.
+        // memcached executes the commands of a connection in order, so the reply to the last command confirms the whole
+        // batch.
         StringBuilder commands = new StringBuilder();
         for (Write write : batch.subList(0, batch.size() - 1)) {
             commands.append(command(write, " noreply"));
@@ -118,13 +118,13 @@ class MemcacheSocket implements AutoCloseable {
         return line.toString().strip();
     }
 
-    /** What was not sent is dropped. */
+    /** Closes the connection, and discards any unsent data. */
     @Override
     public void close() {
         try {
             socket.close();
         } catch (IOException e) {
-            // It is of no use any more either way.
+            // The socket is being discarded, so a failure to close it does not matter.
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The values of all stores, published to memcached. */
+/** The feature that publishes the value of each store to memcached. */
 public final class MemcachedType implements FeatureType {
     private static final Logger LOG = LoggerFactory.getLogger(MemcachedType.class);
 

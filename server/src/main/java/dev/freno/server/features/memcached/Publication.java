@@ -14,23 +14,24 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What memcached may say of a store at one instant.
+ * A store's value as it may be published to memcached at one instant.
  *
- * <p>memcached forgets an entry within {@link #LIFETIME} by itself, but not sooner. So a value is written only while it has
- * that long to go until freno would call it stale: then the entry is true to its end, even if this process is killed or
- * frozen right after writing it.
+ * <p>A memcached entry can live for up to {@link #LIFETIME}, and no shorter expiry exists. So a value is written only
+ * if it stays fresh for at least that long. The entry is then valid until it expires, even if this process is killed or
+ * frozen right after the write.
  *
- * @param value that of the store's first metric; nothing else keeps apps from writing
- * @param atNanos when the query for it was sent
- * @param isLate whether it may turn stale within {@link #LIFETIME}
+ * @param value the value of the store's first metric
+ * @param atNanos when the probe that measured the value was sent
+ * @param isLate whether the value may become stale within {@link #LIFETIME}
  */
 record Publication(double value, long atNanos, boolean isLate) {
-    /** The longest that an entry lives: the expiry that it is given, memcached's smallest. */
+    /** The expiry time of published entries, which is the shortest that memcached supports. */
     static final Duration LIFETIME = Duration.ofSeconds(1);
 
     /**
-     * What readers may see of a store; null if freno does not know the value, or if checks are refused for anything else than this value: by
-     * another metric, a required store, a recovery, or another leader of the share domain.
+     * Returns the value to publish for a store. Returns null if there is no fresh value, or if checks are refused for
+     * another reason than this value: another metric, a required store, a recovery period, or another leader in the
+     * share domain.
      */
     static @Nullable Publication of(LiveStore store, Stores stores, Checker checker, Moment now) {
         StoreState state = store.state();
@@ -40,7 +41,8 @@ record Publication(double value, long atNanos, boolean isLate) {
                 || !stores.required(store).values().stream().allMatch(other -> checker.isFine(other, now))) {
             return null;
         }
-        // Readers see this value only, so the entry must not outlive any other that counts.
+        // Clients see only this one value, so the entry must expire before any other metric that can refuse writes
+        // becomes stale.
         long until = Math.min(first.staleAfterNanos(), freshUntilNanos(state));
         for (LiveStore other : stores.required(store).values()) {
             until = Math.min(until, freshUntilNanos(other.state()));
@@ -50,8 +52,10 @@ record Publication(double value, long atNanos, boolean isLate) {
     }
 
     /**
-     * A value above the threshold shows readers that they have to wait. Those with a higher threshold of their own need all else to be fine. This
-     * is then a read check, which finds nothing wrong with required stores that are read-only or recover.
+     * Builds the check that must pass before a value is published. A value above the threshold is published too, so
+     * that clients wait. Clients may apply a higher threshold of their own, so everything else must still be healthy.
+     * In that case the check is a read check with an unlimited threshold, which does not object to required stores that
+     * are read-only or recovering.
      */
     private static CheckRequest check(StoreSpec store, double value) {
         boolean isHigh = value > store.metrics().getFirst().threshold();

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/** What Micrometer keeps: latencies, and what the JVM and the machine tell. Thread-safe. */
+/** The Micrometer registry, which holds the latency histograms and the JVM and system metrics. Thread-safe. */
 final class LatencyRegistry implements AutoCloseable {
     static final long[] CHECK_MICROS = {
         10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000
@@ -37,7 +37,7 @@ final class LatencyRegistry implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
 
-    /** @param others what else is there to show */
+    /** @param others collects freno's remaining metrics, which are included in each scrape */
     LatencyRegistry(MetricCatalog catalog, MultiCollector others) {
         this.catalog = catalog;
         registerJvm();
@@ -48,7 +48,7 @@ final class LatencyRegistry implements AutoCloseable {
         return registry;
     }
 
-    /** Shows how many took no longer than each of these limits. */
+    /** Publishes a latency as a histogram with the given upper bucket bounds. */
     void time(String name, Latency latency, long... limitsMicros) {
         Timer timer = Timer.builder(name)
                 .description(catalog.of(name.replace('.', '_') + "_seconds").help())
@@ -60,7 +60,8 @@ final class LatencyRegistry implements AutoCloseable {
     }
 
     private void registerJvm() {
-        // promtool check metrics refuses these names of Micrometer's. The same is told under the usual ones.
+        // "promtool check metrics" rejects these two Micrometer names, so the same values are registered under
+        // conventional names.
         Set<String> misnamed = Set.of("process.cpu.time", "system.cpu.count");
         registry.config().meterFilter(MeterFilter.deny(id -> misnamed.contains(id.getName())));
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);

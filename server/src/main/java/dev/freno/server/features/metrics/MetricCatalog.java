@@ -9,12 +9,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Every metric of a node: {@code name | labels | key in /debug/vars | meaning}. Both outputs and
- * {@code docs/metrics.md} follow it.
+ * Defines every metric of a node, one per line: {@code name | labels | key in /debug/vars | meaning}. {@code /metrics},
+ * {@code /debug/vars} and {@code docs/metrics.md} all follow this catalog.
  *
- * <p>A name that ends in {@code _total} is a counter, others are gauges. Labels stand in angle brackets in a key; a
- * store's also stands for its type, {@code mysql.<store>}. What a key does not name is left out of it, see
- * {@link Samples#vars}.
+ * <p>Names that end in {@code _total} are counters, and the others are gauges. In a {@code /debug/vars} key, labels
+ * appear in angle brackets, and {@code mysql.<store>} stands for the store's type and name. {@link Samples#vars}
+ * explains how labels that a key omits are aggregated.
  */
 final class MetricCatalog {
     private static final String OF_THE_CORE = """
@@ -91,7 +91,7 @@ final class MetricCatalog {
     private final List<Metric> metrics;
     private final Map<String, Metric> byName;
 
-    /** @param ofFeatures further lines */
+    /** @param ofFeatures the catalog lines that the features contribute */
     MetricCatalog(List<String> ofFeatures) {
         metrics = Stream.concat(Stream.of(OF_THE_CORE), ofFeatures.stream())
                 .flatMap(String::lines)
@@ -107,11 +107,11 @@ final class MetricCatalog {
     }
 
     /**
-     * A metric.
+     * The definition of one exported metric.
      *
-     * @param name in Prometheus' text format; a latency has a second one that ends in {@code _max}
-     * @param var its key in {@code /debug/vars}, empty for none
-     * @param meaning one sentence, as Markdown
+     * @param name the Prometheus name; a latency also has a second series that ends in {@code _max}
+     * @param var the key in {@code /debug/vars}, or empty if the metric does not appear there
+     * @param meaning the help text, in Markdown
      */
     record Metric(String name, List<String> labels, String var, String meaning) {
         String help() {

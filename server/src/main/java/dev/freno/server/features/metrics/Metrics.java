@@ -30,11 +30,11 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * All numbers of a node. {@link #samples} gives each number once; {@code /metrics} and {@code /debug/vars} both show these. Only latencies, and
- * what the JVM tells, are kept by Micrometer. Thread-safe.
+ * Serves the node's metrics. {@link #samples} collects each value in one place for both {@code /metrics} and
+ * {@code /debug/vars}. Only latencies and JVM metrics are kept by Micrometer. Thread-safe.
  */
 final class Metrics implements Feature {
-    /** The most throttles, and the most exemptions, that are told apart. */
+    /** Maximum number of throttle rules, and separately of exemptions, that get their own metric series. */
     static final int MAX_RULES = 200;
 
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
@@ -81,7 +81,10 @@ final class Metrics implements Feature {
         routes.report("/debug/metrics", OBSERVE, call -> Answer.json(JsonWriter.of(vars())));
     }
 
-    /** All metrics in Prometheus' text format. Takes milliseconds; not for every request. */
+    /**
+     * Returns all metrics in the Prometheus text format. Takes milliseconds, so it must not be called for every
+     * request.
+     */
     String prometheus() {
         return registry.scrape();
     }
@@ -90,7 +93,7 @@ final class Metrics implements Feature {
         return samples(node.moments().now()).snapshots();
     }
 
-    /** All metrics by the names that readers of {@code /debug/vars} know, sorted; numbers are finite. */
+    /** Returns the metrics under their {@code /debug/vars} keys, sorted, without NaN and infinite values. */
     SortedMap<String, Number> vars() {
         Moment now = node.moments().now();
         double uptime = (now.nanos() - start.nanos()) / NANOS_PER_SECOND;
@@ -110,7 +113,7 @@ final class Metrics implements Feature {
         return vars;
     }
 
-    /** Each number of the node but latencies. */
+    /** Collects the current value of every freno metric except the latencies. */
     private Samples samples(Moment now) {
         Samples samples = new Samples(catalog);
         counters.addTo(samples);

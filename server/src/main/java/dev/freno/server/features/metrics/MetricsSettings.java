@@ -2,7 +2,7 @@ package dev.freno.server.features.metrics;
 
 import dev.freno.server.config.FeatureSettings;
 
-/** @param ofHosts whether there is a series for each host */
+/** @param ofHosts whether {@code /metrics} has a series for each database host */
 record MetricsSettings(boolean ofHosts) implements FeatureSettings {
     static final String KEYS = """
         HostMetrics | boolean | true | | whether [`/metrics`](metrics.md) has a series for each host

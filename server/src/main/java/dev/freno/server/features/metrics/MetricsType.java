@@ -7,7 +7,7 @@ import dev.freno.server.features.FeatureType;
 import dev.freno.server.features.Node;
 import java.util.Map;
 
-/** All numbers of a node, for Prometheus and {@code /debug/vars}. */
+/** The feature that exports the node's metrics for Prometheus and at {@code /debug/vars}. */
 public final class MetricsType implements FeatureType {
     @Override
     public Map<String, String> keys() {

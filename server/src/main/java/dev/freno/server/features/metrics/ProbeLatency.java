@@ -13,13 +13,13 @@ import java.util.concurrent.atomic.LongAccumulator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long servers take to answer. Counts, mean, least and spread are since the node's start; the percentiles and the highest are those of the
- * last five minutes.
+ * Statistics of the response time of database probes. Count, mean, minimum and standard deviation cover the time since
+ * startup. Percentiles and maximum cover the last five minutes.
  *
  * <p>Thread-safe.
  */
 final class ProbeLatency {
-    /** How often {@link #tick} is to be called. */
+    /** The interval at which {@link #tick} must be called. */
     static final Duration TICK = Duration.ofSeconds(5);
 
     private static final double[] PERCENTILES = {0.5, 0.75, 0.95, 0.99, 0.999};
@@ -33,7 +33,7 @@ final class ProbeLatency {
     private volatile @Nullable Rates rates;
     private long lastCount;
 
-    /** Probes per second, averaged with a weight that decays over one, five and fifteen minutes, as load averages are. */
+    /** Probes per second as exponential moving averages over one, five and fifteen minutes, like Unix load averages. */
     private record Rates(double one, double five, double fifteen) {
         Rates then(double latest) {
             return new Rates(decay(one, latest, 1), decay(five, latest, 5), decay(fifteen, latest, 15));
@@ -44,7 +44,7 @@ final class ProbeLatency {
         }
     }
 
-    /** Of all probes from now on. */
+    /** Starts recording the latency of all successful probes. */
     ProbeLatency(ProbeMeters probes, MeterRegistry registry, String description) {
         this.probes = probes;
         latency = Timer.builder("freno.probe.latency")
@@ -60,7 +60,7 @@ final class ProbeLatency {
         });
     }
 
-    /** Lets {@link #TICK} pass for the rates; on one thread. */
+    /** Updates the moving averages of the probe rate. Called by one thread, once every {@link #TICK}. */
     void tick() {
         long count = probes.successes();
         double latest = (count - lastCount) / (double) TICK.toSeconds();
@@ -69,7 +69,7 @@ final class ProbeLatency {
         rates = before == null ? new Rates(latest, latest, latest) : before.then(latest);
     }
 
-    /** Adds {@code probes.latency.*}, in nanoseconds. */
+    /** Adds the {@code probes.latency.*} keys of {@code /debug/vars}, with times in nanoseconds. */
     void addTo(Map<String, Number> vars, double uptimeSeconds) {
         HistogramSnapshot snapshot = latency.takeSnapshot();
         long count = snapshot.count();

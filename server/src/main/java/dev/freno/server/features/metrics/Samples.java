@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The numbers of a node at one instant, each given once and told to Prometheus and to {@code /debug/vars}. Not thread-safe. */
+/**
+ * The values of a node's metrics at one instant, which can be rendered for Prometheus or for {@code /debug/vars}. Not
+ * thread-safe.
+ */
 final class Samples implements MetricWriter {
     private static final String COUNTER = "_total";
     private static final String INFO = "_info";
@@ -47,7 +50,7 @@ final class Samples implements MetricWriter {
     }
 
     private static MetricSnapshot snapshot(Metric metric, List<Sample> found) {
-        // The text format puts the suffix behind the name by itself.
+        // Strip the _total or _info suffix, because the Prometheus text writer appends it again.
         MetricMetadata named =
                 new MetricMetadata(metric.name().replaceFirst("(" + COUNTER + "|" + INFO + ")$", ""), metric.help());
         if (metric.name().endsWith(COUNTER)) {
@@ -72,8 +75,8 @@ final class Samples implements MetricWriter {
     }
 
     /**
-     * The same by the keys of {@code /debug/vars}. Where a key does not name all labels, counters are summed up, and of gauges the
-     * first counts.
+     * Returns the values under their {@code /debug/vars} keys. If a key omits a label, counters are summed over that
+     * label, and gauges take the first value.
      */
     public SortedMap<String, Number> vars() {
         SortedMap<String, Number> vars = new TreeMap<>();

@@ -16,9 +16,12 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** How the stores, their inventories and their hosts are at one instant. Pure. */
+/** Collects the current metrics of the stores, their host discovery and their hosts. Pure. */
 final class StoreSamples {
-    /** The most series of hosts; the stores are in the order of their names, and the last ones have none then. */
+    /**
+     * Maximum number of per-host series. Stores are processed in name order, so the last stores lose their series
+     * first.
+     */
     static final int MAX_HOSTS = 10_000;
 
     private static final double NANOS_PER_SECOND = 1e9;
@@ -26,10 +29,10 @@ final class StoreSamples {
     private StoreSamples() {}
 
     /**
-     * Adds all stores that are served.
+     * Writes the metrics of all served stores.
      *
-     * @param reports gives null for a store that has gone meanwhile
-     * @param hasHosts whether there is a sample for each host
+     * @param reports returns a store's report, or null if the store has just been removed
+     * @param hasHosts whether to write a series for each host
      */
     static void add(
             MetricWriter metrics,
@@ -59,7 +62,8 @@ final class StoreSamples {
             metrics.add("freno_store_threshold", finding.threshold(), name, finding.metric());
             metrics.add("freno_store_load", isFresh ? finding.shownLoad() : Double.NaN, name, finding.metric());
         }
-        // A check of a dormant store waits for new values, so that old ones refuse nothing.
+        // A check on a dormant store waits for fresh values, so the store's stale values do not mean that it refuses
+        // writes.
         if (!store.isDormant()) {
             metrics.add(
                     "freno_store_refuses",
@@ -79,7 +83,7 @@ final class StoreSamples {
         metrics.add("freno_inventory_failing", inventory.isFailing() ? 1 : 0, store);
     }
 
-    /** Returns for how many more hosts there is room. */
+    /** Writes the values of a store's hosts, and returns how many more per-host series are allowed. */
     private static int addHosts(MetricWriter metrics, StoreReport store, Moment now, int room) {
         int left = room;
         List<MetricSpec> specs = store.state().spec().metrics();

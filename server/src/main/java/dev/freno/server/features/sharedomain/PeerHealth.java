@@ -12,19 +12,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For how long a peer has not found each of its stores healthy, as its {@code /metrics-health} reports. An entry that
- * makes no sense is left out; the others count.
+ * The parsed {@code /metrics-health} response of another domain's leader: how long ago each store was last healthy.
+ * Malformed entries are skipped.
  *
- * @param seconds whole seconds since the store was last healthy, 0 to {@link #MAX_SECONDS}
+ * @param seconds whole seconds since each store was last healthy, 0 to {@link #MAX_SECONDS}
  */
 public record PeerHealth(Map<StoreKey, Long> seconds) {
-    /** The largest body to ask a peer for; an entry has about 110 bytes. */
+    /** Size limit for a peer's {@code /metrics-health} response. One store takes about 110 bytes. */
     public static final int MAX_BODY_BYTES = 2 << 20;
 
-    /** The most stores in one report. */
+    /** Maximum number of stores in a peer's health report. */
     public static final int MAX_STORES = 10_000;
 
-    /** A century: a longer time means no more than this. */
+    /** Reported times are capped at one century. */
     public static final long MAX_SECONDS = 100L * 365 * 24 * 60 * 60;
 
     private static final String SECONDS = "SecondsSinceLastHealthy";
@@ -34,7 +34,7 @@ public record PeerHealth(Map<StoreKey, Long> seconds) {
     }
 
     /**
-     * Reads a report.
+     * Parses a peer's {@code /metrics-health} response.
      *
      * @throws FetchException if the body is not one JSON object, or has more than {@link #MAX_STORES} entries
      */

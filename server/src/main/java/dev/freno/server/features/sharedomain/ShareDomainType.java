@@ -10,7 +10,10 @@ import dev.freno.server.group.NodeTls;
 import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.net.HttpFetcher;
 
-/** Leaders that respect each other's health. */
+/**
+ * The feature that refuses writes to a store while another leader in the same share domain reports the store as
+ * unhealthy.
+ */
 public final class ShareDomainType implements FeatureType {
     @Override
     public Feature make(Node node) {
@@ -20,14 +23,14 @@ public final class ShareDomainType implements FeatureType {
         return shares ? new ShareDomain(node) : new Feature() {};
     }
 
-    /** Asks the other leaders for as long as the node runs. */
+    /** Polls the other leaders of the share domain until the node stops. */
     private static final class ShareDomain implements Feature {
         private final HttpFetcher fetcher;
         private final SharePoller poller;
 
         ShareDomain(Node node) {
             NodeParts parts = node.parts();
-            // Other leaders are asked as this node is.
+            // Connect to the other leaders with TLS if this node itself serves TLS.
             WebTls tls = parts.config().web().tls();
             fetcher = new HttpFetcher(node.vertx(), NodeTls.unverified(tls));
             SharedHealth health = new SharedHealth(store -> parts.stores().find(store) != null);

@@ -31,19 +31,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the leaders of the other domains of a share domain, once in {@link #INTERVAL} while this node leads, how their
- * stores are: {@code GET /metrics-health} of each, all at the same time. A peer that answers nonsense, or nothing, loses its influence
- * on checks and has no other effect.
+ * Polls {@code GET /metrics-health} on the leaders of the other domains in the share domain, in parallel, once every
+ * {@link #INTERVAL} while this node is the leader. A peer that responds with garbage, or not at all, only loses its
+ * influence on checks.
  *
- * <p>One thread of its own does the work, and waits for the answers. {@link #close} may be called on any thread.
+ * <p>A dedicated thread sends the requests and waits for the responses. {@link #close} may be called on any thread.
  */
 final class SharePoller implements AutoCloseable {
     public static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** How long a peer has for its answer: less than the interval, so that rounds do not pile up. */
+    /** Timeout for a peer's response. It is shorter than the polling interval, so that rounds do not pile up. */
     public static final Duration DEADLINE = Duration.ofMillis(900);
 
-    /** The most peers that are asked, in the order of their addresses. */
+    /** Maximum number of peers that are polled, taken in the order of their addresses. */
     public static final int MAX_PEERS = 32;
 
     static final int MAX_LINES = 20;
@@ -51,7 +51,7 @@ final class SharePoller implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharePoller.class);
 
-    /** How often a node that does not lead looks whether it does. */
+    /** Interval at which a follower tests whether it has become the leader. */
     private static final Duration LOOK = Duration.ofMillis(100);
 
     private static final String TARGET = "/metrics-health";
@@ -65,7 +65,10 @@ final class SharePoller implements AutoCloseable {
     private final SharedHealth health;
     private final Moments moments;
     private final Worker thread;
-    /** So many changes are told in {@link #WINDOW}; the rest is counted. */
+    /**
+     * Limits log messages about state changes to {@link #MAX_LINES} per {@link #WINDOW}; further changes are only
+     * counted.
+     */
     private final LineBudget budget = new LineBudget(MAX_LINES, WINDOW);
 
     private final Map<String, Peer> peers = new HashMap<>();
@@ -73,10 +76,10 @@ final class SharePoller implements AutoCloseable {
     private Set<StoreKey> unhealthy = Set.of();
     private volatile boolean isClosed;
 
-    /** Asks a peer for its report. */
+    /** Fetches the health report of another domain's leader. */
     @FunctionalInterface
     interface Asker {
-        /** Returns at once; the page, or why there is none, comes on any thread within {@link #DEADLINE}. */
+        /** Starts the request without blocking. The result completes on any thread within {@link #DEADLINE}. */
         CompletionStage<Page> ask(InstanceKey peer, boolean tls);
     }
 
@@ -101,10 +104,10 @@ final class SharePoller implements AutoCloseable {
     }
 
     /**
-     * Begins.
+     * Starts polling the other leaders of the share domain.
      *
-     * @param group says whether this node leads, and who leads the other domains; must not block
-     * @param tls whether this node serves HTTP by TLS: others are asked so first
+     * @param group reports whether this node is the leader, and the leaders of the other domains; must not block
+     * @param tls whether this node serves HTTPS, in which case peers are tried with HTTPS first
      */
     static SharePoller start(
             Supplier<GroupStatus> group,
@@ -126,7 +129,10 @@ final class SharePoller implements AutoCloseable {
         return poller;
     }
 
-    /** A domain that answers nobody without a login answers those that share its secret. */
+    /**
+     * Returns headers that sign a request with the group secret, so that a peer that requires a login accepts the
+     * request.
+     */
     private static Map<String, String> proof(NodeProofs proofs, String self, InstanceKey peer, Moment now) {
         String caller = AccessLevel.ASK.name();
         NodeProofs.Request request = new NodeProofs.Request(peer.toString(), self, "", caller, "GET", TARGET);
@@ -136,7 +142,7 @@ final class SharePoller implements AutoCloseable {
                 NodeProofs.HEADER, proofs.ofRequest(request, now.epochMillis()));
     }
 
-    /** While this node leads, asks all peers, and takes in what they say. */
+    /** Runs one polling round: if this node is the leader, fetches and records the health reports of all peers. */
     void round() {
         int untold = budget.tick(moments.now().nanos());
         if (untold > 0) {
@@ -191,7 +197,10 @@ final class SharePoller implements AutoCloseable {
         return others.subList(0, MAX_PEERS);
     }
 
-    /** What stands in the backend's table may be anything. */
+    /**
+     * Requests a peer's report. The address comes from the backend's table and may be malformed, which counts as a
+     * failed request.
+     */
     private CompletableFuture<Page> ask(Peer peer) {
         try {
             return asker.ask(InstanceKey.parse(peer.name, HTTP_PORT), peer.tls).toCompletableFuture();
@@ -200,7 +209,7 @@ final class SharePoller implements AutoCloseable {
         }
     }
 
-    /** Waits for what a peer says. */
+    /** Waits for a peer's response, and records its health report or logs the failure. */
     private void hear(Peer peer, CompletableFuture<Page> asked) {
         try {
             health.accept(
@@ -227,7 +236,10 @@ final class SharePoller implements AutoCloseable {
         return PeerHealth.parse(page.body().getBytes());
     }
 
-    /** Domains may take up TLS one after the other: one that goes on failing is asked in both ways by turns. */
+    /**
+     * Handles a failed poll. Domains may enable TLS at different times, so a peer that keeps failing is tried with HTTP
+     * and HTTPS in turn.
+     */
     private void fails(Peer peer, String why) {
         if (!peer.outage.begins()) {
             peer.tls = !peer.tls;
@@ -244,7 +256,7 @@ final class SharePoller implements AutoCloseable {
         return String.valueOf(new FetchException(name).getMessage());
     }
 
-    /** Ends it. What a peer says later is not told to anybody. Idempotent. */
+    /** Stops polling. Failures of requests still in flight are not logged. Idempotent. */
     @Override
     public void close() {
         isClosed = true;

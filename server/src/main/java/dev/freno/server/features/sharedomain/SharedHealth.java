@@ -8,22 +8,21 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * What the leaders of the other domains of a share domain said of this node's stores. A store is unhealthy while any of
- * them said, in its latest report, that it had not found it healthy for {@link #UNHEALTHY_SECONDS} or more.
+ * The health of this node's stores as reported by the other leaders of the share domain. A store is unhealthy while any
+ * peer's latest report shows that the store has not been healthy for {@link #UNHEALTHY_SECONDS} or more.
  *
- * <p>A report counts as it was given, for {@link #KEPT}, unless the same peer gives another one before; the times in it do
- * not grow meanwhile. So a peer that cannot be reached keeps a store unhealthy for {@link #KEPT} at most, and makes none
- * unhealthy: what a domain without a leader would say is not known, and it must not stop all others for as long as it is
- * down.
+ * <p>A report stays valid for {@link #KEPT} or until the peer's next report, and its times are not extrapolated. So an
+ * unreachable peer keeps a store unhealthy for at most {@link #KEPT}, and never makes a store unhealthy: a domain that
+ * is down must not block the other domains.
  *
- * <p>Written by one thread. {@link #isHealthy} is for any thread: one volatile read and a hash look-up, and it judges by
- * the instant it is given, whether or not anybody still writes.
+ * <p>Updated by one thread. {@link #isHealthy} may be called on any thread, and costs one volatile read and a hash
+ * lookup. It tests expiry against the given time, so reports expire even if the updating thread stalls.
  */
 final class SharedHealth implements Stores.SharedHealth {
-    /** How long the report of a peer counts. */
+    /** How long a peer's health report stays valid. */
     static final Duration KEPT = Duration.ofSeconds(5);
 
-    /** From how many seconds without a healthy check on a store is unhealthy. */
+    /** A store counts as unhealthy if a peer reports at least this many seconds since the store was last healthy. */
     static final long UNHEALTHY_SECONDS = 1;
 
     private final Predicate<StoreKey> stores;
@@ -31,11 +30,11 @@ final class SharedHealth implements Stores.SharedHealth {
     private volatile Map<StoreKey, Objection> objections = Map.of();
 
     /**
-     * Why a store is unhealthy.
+     * A peer's report that a store is unhealthy.
      *
-     * @param peer who has not found it healthy for the longest time
-     * @param seconds for how long, as it said
-     * @param untilNanos when this ends without further reports
+     * @param peer the peer that reported the longest unhealthy time
+     * @param seconds the unhealthy time that the peer reported
+     * @param untilNanos when the report expires unless it is renewed
      */
     record Objection(String peer, long seconds, long untilNanos) {
         Objection with(Objection other) {
@@ -46,24 +45,24 @@ final class SharedHealth implements Stores.SharedHealth {
 
     private record Report(Map<StoreKey, Objection> objections, long untilNanos) {}
 
-    /** Nobody has said anything yet; what peers say of other stores than these is dropped. */
+    /** Starts without any peer reports. Reports about stores that fail the predicate are ignored. */
     SharedHealth(Predicate<StoreKey> stores) {
         this.stores = stores;
     }
 
-    /** Whether no other leader finds the store unhealthy at this instant. */
+    /** Returns true unless an unexpired report from another leader marks the store as unhealthy. */
     @Override
     public boolean isHealthy(StoreKey store, long nowNanos) {
         Objection objection = objections.get(store);
         return objection == null || nowNanos >= objection.untilNanos;
     }
 
-    /** The stores that are unhealthy, as of the latest {@link #accept} or {@link #forget}. */
+    /** Returns the stores that are unhealthy as of the latest {@link #accept} or {@link #forget}. */
     Map<StoreKey, Objection> unhealthy() {
         return objections;
     }
 
-    /** A peer's report, in place of the one before. */
+    /** Records a peer's health report, replacing the peer's previous report. */
     void accept(String peer, PeerHealth said, long nowNanos) {
         long until = nowNanos + KEPT.toNanos();
         Map<StoreKey, Objection> against = new HashMap<>();
@@ -76,7 +75,7 @@ final class SharedHealth implements Stores.SharedHealth {
         forget(nowNanos);
     }
 
-    /** Drops the reports that count no more. */
+    /** Drops expired peer reports, and recomputes the set of unhealthy stores. */
     void forget(long nowNanos) {
         reports.values().removeIf(report -> nowNanos >= report.untilNanos);
         Map<StoreKey, Objection> all = new HashMap<>();

@@ -1,5 +1,10 @@
 /**
- * Leaders of one share domain respect each other: a store that one of them does not find healthy takes no writes anywhere.
+ * Lets the leaders of several freno groups in one share domain take each other's view into account: a store that one
+ * leader finds unhealthy refuses writes in all groups.
+ *
+ * <p>For example, two data centers each run a freno group that probes the local replicas of {@code main1}. When a
+ * replica in the second data center lags, that leader's {@code /metrics-health} shows three seconds since {@code main1}
+ * was last healthy. The first leader polls that route every second, and refuses checks of {@code main1} too.
  */
 @NullMarked
 package dev.freno.server.features.sharedomain;

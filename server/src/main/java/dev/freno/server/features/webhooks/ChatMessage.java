@@ -7,25 +7,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A message as JSON: {@code text} is what chats show, and {@code events} are as {@code /events} has them. Pure. */
+/**
+ * Formats the JSON body of a webhook message: {@code text} for display in a chat, and {@code events} in the format of
+ * {@code /events}. Pure.
+ */
 final class ChatMessage {
-    /** How many sentences a message has, and how many characters in all; the others are counted. */
+    /** Maximum number of events described in a message's text; further events are only counted. */
     static final int MAX_SENTENCES = 20;
 
-    /** Discord refuses messages of more than 2,000. */
+    /** Maximum length of the event sentences in a message, because Discord rejects messages over 2,000 characters. */
     static final int MAX_TEXT = 1_900;
 
-    /** The longest sentence, so that there is room for one at least. */
+    /** Length at which one event's sentence is truncated, so that at least one sentence always fits into a message. */
     private static final int MAX_SENTENCE = 1_200;
 
-    /** Chats see two words where people see one. */
+    /** A zero-width space, which invisibly breaks up mentions and URLs so that chats do not interpret them. */
     private static final String NO_BLANK = "\u200b";
 
     private static final Pattern WWW = Pattern.compile("(?i)\\bwww(?=\\.)");
 
     private ChatMessage() {}
 
-    /** @param leftOut how many events were dropped before these */
+    /** @param leftOut number of events that were dropped before the ones in this message */
     static String of(List<Line> lines, long leftOut) {
         List<String> sentences = new ArrayList<>();
         int length = 0;
@@ -49,8 +52,8 @@ final class ChatMessage {
     }
 
     /**
-     * A sentence as chats show it. By what they write into a reason, nobody can call people, hide a link behind other words, or format the
-     * message: such characters are replaced by ones that look alike, or kept apart.
+     * Escapes a sentence for chats, so that user-supplied text such as a rule's reason cannot mention people, disguise
+     * a link or add formatting. Special characters are replaced by look-alikes, or separated by a zero-width space.
      */
     private static String forChat(String sentence) {
         String text = PlainText.line(sentence);

@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one receiver still has to get. What comes within some seconds is one message, which is sent until the receiver takes it. For the thread
- * of its worker, but for {@link #close}.
+ * The queue of events for one webhook. Events that arrive within a few seconds are batched into one message, which is
+ * retried until the receiver accepts it. Confined to the webhook's worker thread, except for {@link #close}.
  */
 final class Outbox implements AutoCloseable {
-    /** How many events may wait; the oldest ones beyond that are counted. */
+    /** Maximum number of queued events. Beyond that, the oldest events are dropped and only counted. */
     static final int MAX_EVENTS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
@@ -33,21 +33,23 @@ final class Outbox implements AutoCloseable {
     private final Deque<Line> waiting = new ArrayDeque<>();
     private WebhookSettings settings;
     private long leftOut;
-    /** How many events a message may have: fewer after one that was refused for what is in it. */
+    /** Current limit on events per message, halved after the receiver rejects a message's content. */
     private int most = MAX_EVENTS;
 
     private boolean isSendingLater;
-    /** Counts the changes of the settings: what was to be sent later by former ones is not. */
+    /**
+     * Incremented on each change of the webhook's settings, which cancels any send scheduled under the old settings.
+     */
     private int changes;
 
     private long notBeforeNanos = Long.MIN_VALUE;
     private Duration retry;
     private volatile boolean isClosed;
 
-    /** @param text its sentence, and what else there is to say */
+    /** @param text the event's sentence, followed by additions such as the problem's duration */
     record Line(Entry entry, String text) {}
 
-    /** Why a message was not taken, and whether because of what is in it. */
+    /** The cause of a failed delivery, and whether the receiver rejected the message's content (HTTP 400 or 413). */
     private record Failure(String why, boolean isOfContent) {}
 
     Outbox(WebhookSettings settings, Worker worker, Webhooks.Parts parts) {
@@ -57,7 +59,10 @@ final class Outbox implements AutoCloseable {
         this.retry = parts.pace().firstRetry();
     }
 
-    /** Sends what waits by these settings, and soon: they may correct what made it fail. */
+    /**
+     * Applies new webhook settings and retries queued events soon, because the new settings may have fixed a delivery
+     * failure.
+     */
     void apply(WebhookSettings latest) {
         settings = latest;
         changes++;
@@ -69,7 +74,7 @@ final class Outbox implements AutoCloseable {
         }
     }
 
-    /** @param more sentences that follow that of the event */
+    /** @param more text to append to the event's sentence */
     void add(Entry entry, String more) {
         waiting.addLast(new Line(entry, entry.text() + more));
         if (waiting.size() > MAX_EVENTS) {
@@ -97,7 +102,7 @@ final class Outbox implements AutoCloseable {
     private void send() {
         isSendingLater = false;
         List<Line> sent = waiting.stream().limit(most).toList();
-        if (sent.isEmpty()) { // the last one was refused and left out
+        if (sent.isEmpty()) { // the last queued event was rejected and dropped
             return;
         }
         Failure failure = post(sent);
@@ -127,7 +132,8 @@ final class Outbox implements AutoCloseable {
                     MAX_EVENTS);
         }
         if (failure.isOfContent()) {
-            // The same message would be refused forever, and all later ones with it.
+            // Retrying the same content would fail forever and block later events, so halve the batch, or drop a single
+            // event.
             most = Math.max(1, sent.size() / 2);
             if (sent.size() == 1) {
                 waiting.removeFirst();
@@ -139,7 +145,7 @@ final class Outbox implements AutoCloseable {
         retry = Collections.min(List.of(retry.multipliedBy(2), parts.pace().longestRetry()));
     }
 
-    /** Why it was not taken, null if it was. */
+    /** Posts one message to the webhook, and returns the failure, or null on success. */
     private @Nullable Failure post(List<Line> lines) {
         Map<String, String> headers = new HashMap<>();
         settings.headers().forEach((name, value) -> headers.put(name, value.reveal()));
@@ -159,7 +165,7 @@ final class Outbox implements AutoCloseable {
         }
     }
 
-    /** A message that fails from now on is no news. */
+    /** Stops retrying and logging failed deliveries. */
     @Override
     public void close() {
         isClosed = true;

@@ -19,28 +19,32 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what one receiver gets: a problem when it has lasted for the configured time, and then its end; all else at once. Of the nodes of a
- * group, the one that leads reports. All is done on a thread of its own but {@link #publish}, {@link #apply} and {@link #close}.
+ * Decides which events are sent to one webhook. A problem is reported once it has lasted for {@code AfterSeconds}, and
+ * then its end is reported too. Other events are reported at once. In a group, the leader sends the reports. Everything
+ * except {@link #publish}, {@link #apply} and {@link #close} runs on the webhook's own thread.
  */
 final class Webhook implements AutoCloseable {
-    /** How many events may wait to be looked at. */
+    /** Maximum number of events queued for the webhook's thread; further events are dropped. */
     static final int MAX_EVENTS = 10_000;
 
-    /** The source of a changed store may publish a failure before the reload is published, but no longer before than this. */
+    /**
+     * After a reload, a changed store's host discovery can report a failure before the reload event arrives. A failure
+     * this recent is therefore kept.
+     */
     private static final Duration JUST_SEEN = Duration.ofSeconds(1);
 
     private final Webhooks.Parts parts;
     private final Worker worker;
     private final Outbox outbox;
 
-    /** By what fails. */
+    /** The ongoing problems, keyed by the failing store, host, host discovery or group member. */
     private final Map<Object, Problem> problems = new LinkedHashMap<>();
 
     private volatile WebhookSettings settings;
     private @Nullable Moment withoutLeaderSince;
     private boolean isLackOfLeaderReported;
 
-    /** Something that fails, and whether it has lasted for long enough: then this node or another one has reported it. */
+    /** An ongoing failure, and whether it has lasted long enough to have been reported by this node or the leader. */
     private static final class Problem {
         private final Event event;
         private final Entry entry;
@@ -64,7 +68,7 @@ final class Webhook implements AutoCloseable {
         worker.repeatAfter(parts.pace().look(), this::look);
     }
 
-    /** Has these settings from now on. */
+    /** Applies the webhook's settings after a configuration reload. */
     void apply(WebhookSettings latest) {
         if (!latest.equals(settings)) {
             settings = latest;
@@ -95,11 +99,13 @@ final class Webhook implements AutoCloseable {
                 problems.values()
                         .removeIf(problem -> problem.event instanceof Event.SilentWriter writer
                                 && writer.store().equals(it.store()));
-                // A leader before this one may have reported the refusal.
+                // Report the end of a long refusal even without a record of its start, which a previous leader may have
+                // reported.
                 end(it.store(), event, entry, it.refusedFor().compareTo(settings.after()) >= 0);
             }
             case Event.SilentWriter it -> {
-                // It belongs to the refusal, and is reported with that or after it, once.
+                // An account that writes without checking is reported once, together with the store's refusal or after
+                // it.
                 Problem refusal = problems.get(it.store());
                 Moment since = refusal == null ? at : refusal.since;
                 problems.putIfAbsent(List.of(it.store(), "writer", it.account()), new Problem(event, entry, since));
@@ -120,7 +126,8 @@ final class Webhook implements AutoCloseable {
                 report(event, entry);
             }
             case Event.ConfigurationReloaded it -> {
-                // A changed store and its hosts go on failing without another event. A source publishes it again.
+                // Keep the problems of a changed store and its hosts, which continue without a new event. Only host
+                // discovery publishes its failure again.
                 problems.values()
                         .removeIf(problem -> isAmong(it.removed(), problem)
                                 || (problem.event instanceof Event.HostSourceFails
@@ -128,13 +135,13 @@ final class Webhook implements AutoCloseable {
                                         && at.nanos() - problem.lastSeen.nanos() >= JUST_SEEN.toNanos()));
                 report(event, entry);
             }
-            // Only the leader watches stores and members, and a new one publishes again what fails. Hosts and their
-            // sources are always watched.
+            // Only the leader monitors stores and group members, and a new leader publishes their failures again. Hosts
+            // and host discovery are monitored on every node, so their problems are kept.
             case Event.LeadershipChanged _ ->
                 problems.values()
                         .removeIf(problem ->
                                 problem.event instanceof Event.StoreEvent || problem.event instanceof Event.GroupEvent);
-            // Nobody has to get up for these.
+            // A store that becomes dormant or wakes up is not worth a notification.
             case Event.StoreDormant _, Event.StoreAwake _ -> {}
             default -> report(event, entry);
         }
@@ -151,7 +158,7 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    /** @param wasLong whether it is known to have lasted for long enough to be reported */
+    /** @param wasLong whether the event itself shows that the problem lasted long enough to be reported */
     private void end(Object what, Event event, Entry entry, boolean wasLong) {
         Problem problem = problems.remove(what);
         if (wasLong || (problem != null && problem.isDue)) {
@@ -159,7 +166,10 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    /** Reports what has lasted for long enough by now. While no node leads, it waits for the next leader. */
+    /**
+     * Reports the problems that have now lasted for {@code AfterSeconds}. While the group has no leader, the reports
+     * are postponed.
+     */
     private void look() {
         Moment now = parts.moments().now();
         Leader leader = parts.leader().get();
@@ -180,21 +190,24 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    /** Problems can end without an event: a dormant store may have recovered, and a host or its metric may be gone. */
+    /**
+     * Handles problems that can end without an event: a dormant store may have recovered, and a host or metric may have
+     * been removed.
+     */
     private void followStores(Moment now) {
         Map<StoreKey, StoreReport> reports = new HashMap<>();
         problems.forEach((what, problem) -> {
             StoreKey store = problem.event.store();
             StoreReport report = store == null ? null : reports.computeIfAbsent(store, parts.reports());
             if (report == null) {
-                return; // about the group, or about a store that is not served yet
+                return; // the problem concerns the group, or a store that is not served yet
             }
             boolean isGone = problem.event instanceof Event.HostFails it && !fails(it, report);
             if (isGone || (problem.event instanceof Event.StoreEvent && report.dormant())) {
                 problem.since = now;
             }
             if (isGone) {
-                // Later, because the event that the host is back may be waiting to be handled.
+                // Remove the problem later, because the host's recovery event may still be in the queue.
                 worker.execute(() -> problems.remove(what, problem));
             }
         });
@@ -206,7 +219,10 @@ final class Webhook implements AutoCloseable {
                         metric.name().equals(it.metric()) && report.failsSinceNanos(metric, it.host()) != null);
     }
 
-    /** Each node that sees no leader reports that. It does not know whether the others have one. */
+    /**
+     * Reports that this node sees no leader, or sees one again. Every node reports this itself, because it cannot find
+     * out whether the other nodes have a leader.
+     */
     private void lookForLeader(Leader leader, Moment now) {
         if (leader != Leader.NOBODY) {
             if (isLackOfLeaderReported) {
@@ -219,7 +235,7 @@ final class Webhook implements AutoCloseable {
         Moment since = withoutLeaderSince == null ? now : withoutLeaderSince;
         withoutLeaderSince = since;
         Duration lasted = Duration.ofNanos(now.nanos() - since.nanos());
-        // An election takes a second or two.
+        // Wait a few seconds even if AfterSeconds is 0, because a normal election takes a second or two.
         boolean isLong = lasted.compareTo(settings.after()) >= 0
                 && lasted.compareTo(parts.pace().collect()) >= 0;
         if (isLong && !isLackOfLeaderReported && wants(Topic.GROUP)) {
@@ -232,13 +248,16 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    /** Those are no events of the node, whose numbers begin with 1. */
+    /**
+     * Queues a message about the group that has no node event behind it. Its id ends in 0, because real events are
+     * numbered from 1.
+     */
     private void reportOfGroup(String text, Moment at) {
         String id = Long.toString(at.epochMillis(), Character.MAX_RADIX) + "-0";
         outbox.add(new Entry(id, at.epochMillis(), Event.Kind.GROUP, Topic.GROUP, text, parts.node()), "");
     }
 
-    /** Reports an event unless the leader does. */
+    /** Queues an event for the webhook, unless another node is the leader and reports the event itself. */
     private void report(Event event, Entry entry) {
         boolean leadsElsewhere = parts.leader().get() == Leader.ELSEWHERE;
         if (wants(event) && (!leadsElsewhere || isOfOneNode(event))) {
@@ -246,7 +265,10 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    /** Chats show only the sentences, and not who set a rule and why, which the event has beside its own. */
+    /**
+     * Returns sentences with the author and reason of a rule command, because chats show only the text and not the
+     * event's fields.
+     */
     private static String origin(Event event) {
         if (!(event instanceof Event.RuleCommanded commanded)) {
             return "";
@@ -258,14 +280,16 @@ final class Webhook implements AutoCloseable {
                 + (reason == null ? "" : " Reason: " + reason + (reason.endsWith(".") ? "" : "."));
     }
 
-    /** Whether no other node of the group knows of it: each has its own configuration and logins. */
+    /**
+     * Returns whether only this node publishes the event, as for its own logins, configuration and received commands.
+     */
     private static boolean isOfOneNode(Event event) {
         return event instanceof Event.AccessEvent
                 || event instanceof Event.ConfigurationEvent
                 || event instanceof Event.RuleCommanded;
     }
 
-    /** Gives up what waits. */
+    /** Stops the webhook, and discards unsent events. */
     @Override
     public void close() {
         outbox.close();

@@ -15,12 +15,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Who wants to be told what happens: a chat, a pager or a program of one's own.
+ * The configuration of one webhook, which notifies a chat, a pager or a custom program.
  *
- * @param url where it is posted to. Those of chats are as good as a password
+ * @param url the address to post to; kept secret, because a chat's webhook URL works as a password
  */
 record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set<String> topics, Duration after) {
-    /** All that a webhook can be told of, as {@code /events} names it. */
+    /** The topics that a webhook can subscribe to, named as in {@code /events}. */
     static final Set<String> TOPICS =
             Set.of("stores", "hosts", "host_sources", "rules", "configuration", "access", "group");
 
@@ -33,14 +33,14 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
         topics = Set.copyOf(topics);
     }
 
-    /** All that there are. */
+    /** The settings of all configured webhooks. */
     record All(List<WebhookSettings> webhooks) implements FeatureSettings {
         All {
             webhooks = List.copyOf(webhooks);
         }
     }
 
-    /** A text alone is an address. */
+    /** Reads the {@code Webhooks} section, in which a plain string is short for an object with only a {@code URL}. */
     static All readAll(Section root) {
         return new All(root.members("Webhooks", null, URL).entrySet().stream()
                 .map(named -> read(named.getKey(), named.getValue()))
@@ -49,7 +49,7 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
 
     private static WebhookSettings read(String name, Section given) {
         Secret url = given.secret(URL);
-        if (!isUrl(url.reveal())) { // which is not shown: it may be a secret
+        if (!isUrl(url.reveal())) { // the error omits the URL, which may be a secret
             given.problem(URL, url.reveal().isEmpty() ? "required" : "is not a URL of http or https");
         }
         Map<String, Secret> headers = new LinkedHashMap<>();
@@ -90,7 +90,7 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
         return topic;
     }
 
-    /** Where it is posted to. */
+    /** Returns the webhook's URL in clear text, for posting messages. */
     URI address() {
         return URI.create(url.reveal());
     }

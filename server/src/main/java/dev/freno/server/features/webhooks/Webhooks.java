@@ -17,15 +17,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports what happens to chats, pagers and other programs. Thread-safe; each {@link Webhook} has a thread of its own, so that none waits for
- * another, and nothing else for any of them.
+ * Sends events to the configured chats, pagers and other programs. Thread-safe. Each {@link Webhook} has its own
+ * thread, so a slow receiver delays neither the other webhooks nor the rest of freno.
  */
 final class Webhooks implements Feature {
     private final Parts parts;
     private final List<WebhookSettings> first;
     private volatile Map<String, Webhook> byName = Map.of();
 
-    /** Who leads the group. */
+    /** Whether the group's leader is this node, is another node, or does not exist. */
     enum Leader {
         HERE,
         ELSEWHERE,
@@ -33,11 +33,11 @@ final class Webhooks implements Feature {
     }
 
     /**
-     * What all webhooks share.
+     * The dependencies that all webhooks share.
      *
-     * @param node how the group names this node
-     * @param leader who leads at present
-     * @param reports how a store is at present; null if it is not served
+     * @param node this node's name in its group
+     * @param leader supplies where the group's leader currently is
+     * @param reports returns a store's current report, or null if the store is not served
      */
     record Parts(
             HttpFetcher http,
@@ -48,14 +48,14 @@ final class Webhooks implements Feature {
             Function<StoreKey, @Nullable StoreReport> reports) {}
 
     /**
-     * When messages are sent.
+     * The intervals and timeouts for sending webhook messages.
      *
-     * @param look how often it is looked whether a problem has lasted for long enough
-     * @param collect how long the first event waits for others, to go with them
-     * @param between the least time from one message to the next
-     * @param deadline how long a message may take
-     * @param firstRetry after a failure; each one after that waits for twice as long
-     * @param longestRetry the longest of these
+     * @param look interval for testing whether a problem has lasted long enough to be reported
+     * @param collect how long the first event waits for further events to join its message
+     * @param between minimum time between two messages
+     * @param deadline timeout for delivering one message
+     * @param firstRetry delay before the first retry, which doubles with each further failure
+     * @param longestRetry maximum delay between retries
      */
     record Pace(
             Duration look,
@@ -73,7 +73,7 @@ final class Webhooks implements Feature {
                 Duration.ofMinutes(5));
     }
 
-    /** Sends nothing before {@link #start}. */
+    /** Creates the feature, which sends no messages before {@link #start}. */
     Webhooks(Parts parts, List<WebhookSettings> first) {
         this.parts = parts;
         this.first = first;
@@ -84,7 +84,10 @@ final class Webhooks implements Feature {
         apply(first);
     }
 
-    /** Has exactly these webhooks from now on. One that had other settings keeps what it knows and what it still has to send. */
+    /**
+     * Adds, updates and removes webhooks to match the configuration. An updated webhook keeps its tracked problems and
+     * unsent events.
+     */
     synchronized void apply(List<WebhookSettings> latest) {
         Map<String, Webhook> before = byName;
         Map<String, Webhook> after = new HashMap<>();

@@ -10,7 +10,7 @@ import dev.freno.server.group.Group;
 import dev.freno.server.net.HttpFetcher;
 import java.util.Map;
 
-/** Sends events to chats, pagers and other programs. */
+/** The feature that sends events to chats, pagers and other programs through webhooks. */
 public final class WebhooksType implements FeatureType {
     @Override
     public Map<String, String> keys() {

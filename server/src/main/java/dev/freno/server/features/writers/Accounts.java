@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The accounts of a store's servers that are known.
+ * A store's {@code Accounts} setting, which maps database accounts to freno apps.
  *
- * @param apps that write by each of them; none where it is known not to ask
+ * @param apps the apps that write with each account; an empty list marks an account that is not expected to send checks
  */
 record Accounts(Map<String, List<String>> apps) implements FeatureSettings {
     static final String KEYS = """

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Who writes to a store, as people and programs see it. */
+/** Renders the write activity of a store's database accounts for reports, as text and as JSON. */
 record WriterNote(Writers writers) implements StoreNote {
     @Override
     public String name() {
@@ -58,7 +58,10 @@ record WriterNote(Writers writers) implements StoreNote {
                         .toList();
     }
 
-    /** Whom to speak to about a store that refuses writes. */
+    /**
+     * Names the account that writes heavily without sending checks while the store refuses writes, or returns null if
+     * there is none.
+     */
     @Override
     public @Nullable String headline() {
         Writer silent = writers.silent();

@@ -20,37 +20,47 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes {@link Writers} of what a primary has counted by account again and again. Only differences count, and none across a restart,
- * another server or counters that were reset.
+ * Computes each account's share of the writes ({@link Writers}) from successive readings of the primary's per-account
+ * counters. Only differences between readings count, and never across a restart, a change of server or a counter reset.
  *
- * <p>An account is named if it has written a clear share of all ({@link #CLEAR_SHARE}), and in {@link #SEVERAL} samples both that and much ({@link
- * #MUCH}). For a transaction as large as {@link #HUGE} one sample is enough. Pure. For one thread.
+ * <p>An account that sends no checks is blamed if it wrote at least {@link #CLEAR_SHARE} of the total, and if in
+ * {@link #SEVERAL} samples it reached both that share and the rate {@link #MUCH}. One sample is enough for a
+ * transaction as large as {@link #HUGE}. Pure. Not thread-safe.
  */
 final class WriterTally {
     static final Duration USUAL = Duration.ofSeconds(30);
     static final Duration LONGEST = Duration.ofMinutes(5);
 
-    /** After a failover those who write have to have had the time to ask the new leader. */
+    /**
+     * How long this node must have been the leader before it concludes that an app sends no checks. Apps need time to
+     * reach a new leader.
+     */
     static final Duration KNOWN = Duration.ofSeconds(30);
 
-    /** Who has asked within this time asks. */
+    /** An app counts as cooperating if it sent a check within this time. */
     static final Duration ASKS = Duration.ofMinutes(10);
 
-    /** In a second: less makes no replica late. */
+    /** The write rate per second, for each unit, below which an account is assumed not to cause replication lag. */
     static final Map<Unit, Double> MUCH = Map.of(Unit.BYTES, 100e3, Unit.ROWS, 100.0);
 
-    /** One that a replica needs long for, in what is much for a second. */
+    /**
+     * A sample with this many seconds' worth of {@link #MUCH} counts as a huge transaction, which takes a replica long
+     * to apply.
+     */
     static final int HUGE = 500;
 
     static final double CLEAR_SHARE = 1.0 / 3;
     static final int SEVERAL = 3;
 
-    /** A server that counts less than this part of its log is still at work on a statement of somebody, or on its own. */
+    /**
+     * No account is blamed unless the per-account counters explain at least this fraction of the log's growth. The
+     * remainder comes from unfinished statements or the server's own work.
+     */
     private static final double COUNTED = 0.5;
 
     private static final int SHOWN = 10;
 
-    /** Accounts of the servers and of those who host them. */
+    /** System accounts of the database servers and of cloud providers, whose writes are ignored. */
     private static final Set<String> INTERNAL = Set.of(
             "",
             "system user",
@@ -73,19 +83,22 @@ final class WriterTally {
     private @Nullable WrittenByAccount before;
     private long beforeNanos;
 
-    /** What was written between two questions. */
+    /** The amount that each account wrote, and the growth of the server's log, between two readings of the counters. */
     private record Sample(long fromNanos, long toNanos, Map<String, Long> written, long log) {}
 
     /**
-     * Who has asked this node.
+     * The apps that have sent checks to this node.
      *
-     * @param lastSeconds when, in seconds since 1970, by the folded names of the apps and what is before each colon; null where there are
-     *     too many to tell
-     * @param known for how long this node would have been asked
+     * @param lastSeconds the time of the last check in epoch seconds, by case-folded app name and by each prefix before
+     *     a colon; null if there are too many apps to track
+     * @param known how long this node has been receiving the checks, as leader
      */
     record Askers(@Nullable Map<String, Long> lastSeconds, Duration known) {}
 
-    /** @param configured which apps write by an account; none for one that is known not to ask */
+    /**
+     * @param configured the apps that write with each account; an empty list for an account that is not expected to
+     *     send checks
+     */
     WriterTally(Map<String, List<String>> configured) {
         this.configured = configured;
     }
@@ -111,10 +124,10 @@ final class WriterTally {
         totals.keySet().retainAll(written.keySet());
         boolean hasFallen = written.values().removeIf(more -> more < 0);
         if (hasFallen && (latest.log() == 0 || sum(latest.written()) <= latest.log() - last.log())) {
-            return; // somebody has reset them: all that is counted is new
+            return; // the counters were reset, so the differences are meaningless
         }
-        // Otherwise PostgreSQL has thrown away the rarest of too many statements, which matters to their accounts
-        // alone.
+        // Otherwise a counter fell because pg_stat_statements evicted rare statements, which affects only the accounts
+        // of those statements.
         written.keySet().removeAll(INTERNAL);
         written.values().removeIf(more -> more == 0);
         written.forEach((account, more) -> totals.merge(account, more, Long::sum));
@@ -124,15 +137,15 @@ final class WriterTally {
         }
     }
 
-    /** The next question begins anew: nobody knows what was in between. */
+    /** Discards the last counter reading, so that the next reading starts a new baseline after a gap in monitoring. */
     void pause() {
         before = null;
     }
 
     /**
-     * Who writes.
+     * Returns the accounts that wrote recently, with their shares, and the account to blame for the lag, if any.
      *
-     * @param refusedNanos for how long the store has refused writes; 0 where it takes them
+     * @param refusedNanos how long the store has been refusing writes; 0 if it allows writes
      */
     Writers present(Askers askers, long refusedNanos, Moment now) {
         long window = Math.min(USUAL.toNanos() + refusedNanos, LONGEST.toNanos());

@@ -36,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out who writes to each store, while this node leads and somebody asks about the store. Its questions have connections of their
- * own, so that they neither delay nor break the readings that checks are decided by. A primary is asked every few seconds, less often
- * where the answer takes it long, and rarely where there is none.
+ * Polls each store's primary for the amount written by each account, while this node is the leader and the store is not
+ * dormant. The queries use separate connections, so that they cannot delay or break the probes that decide checks. A
+ * primary is polled every few seconds, less often if the query is slow, and rarely if the query fails.
  *
  * <p>Thread-safe.
  */
@@ -47,19 +47,27 @@ final class WriterWatch implements Feature {
     private static final long REFUSING_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long USUAL_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** After no answer. Somebody may have switched on what the server lacks, or granted what the account lacks. */
+    /**
+     * Polling interval after a failure or without per-account statistics. An operator may enable the statistics or
+     * grant the missing privilege later.
+     */
     private static final long RARE_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** A primary rests for so many times as long as it took to answer. */
+    /**
+     * The pause after a statistics query is this many times the query's duration, which limits the load on the primary.
+     */
     private static final int REST = 100;
 
-    /** So many primaries have a connection for this. Where there are more stores, only those count that refuse writes. */
+    /**
+     * Maximum number of connections for statistics queries. With more stores than this, only stores that refuse writes
+     * are polled.
+     */
     static final int MOST = 100;
 
-    /** Within this time an account is told once. */
+    /** Minimum time between two events about the same account writing without checks. */
     private static final long TOLD_NANOS = Duration.ofMinutes(10).toNanos();
 
-    /** Who has asked within so long is known. */
+    /** How far back the record of the apps' checks reaches. */
     private static final Duration LONGEST_KNOWN = Duration.ofHours(24);
 
     private static final int MAX_REASONS = 100;
@@ -73,13 +81,19 @@ final class WriterWatch implements Feature {
     private final Moments moments;
     private final Worker worker;
     private final Map<StoreKey, Watched> watched = new ConcurrentHashMap<>();
-    /** Why it is not known who writes, each told once: it may be the same for a thousand stores. */
+    /**
+     * The causes of missing write statistics that were already logged. Each is logged once, because it may affect a
+     * thousand stores.
+     */
     private final Set<String> toldReasons = ConcurrentHashMap.newKeySet();
 
-    /** Since when this node has led; null while it does not. */
+    /** When this node became the leader; null while it is not the leader. */
     private volatile @Nullable Moment leadsSince;
 
-    /** One store. What is not volatile is guarded by itself, also while the server is asked. */
+    /**
+     * The polling state of one store. Non-volatile fields are guarded by this object's monitor, which is also held
+     * during queries.
+     */
     private static final class Watched {
         private final RunningStore store;
         private final WriterTally tally;
@@ -89,12 +103,12 @@ final class WriterWatch implements Feature {
         private volatile boolean isOver;
         private volatile boolean isWanted = true;
         private volatile long askedNanos = Long.MIN_VALUE / 2;
-        /** How long the primary is left alone at least after that. */
+        /** Minimum time from the start of one statistics query to the next. */
         private volatile long restNanos;
 
         private @Nullable InstanceKey server;
         private volatile @Nullable ServerSession session;
-        /** The last one, if it broke: the server may still work on what it was asked. */
+        /** The previous session if it failed, because the server may still be running that session's query. */
         private @Nullable ServerSession broken;
 
         private Watched(RunningStore store) {
@@ -112,7 +126,7 @@ final class WriterWatch implements Feature {
         }
     }
 
-    /** @param lastSeconds who has asked this node: see {@link Askers} */
+    /** @param lastSeconds supplies the time of each app's last check on this node; see {@link Askers} */
     WriterWatch(
             Supplier<List<RunningStore>> stores,
             BooleanSupplier leads,
@@ -170,7 +184,9 @@ final class WriterWatch implements Feature {
         });
     }
 
-    /** A thread for each question, as it may take as long as the store's deadline. */
+    /**
+     * Polls a store's primary on a new virtual thread, because the query may block until the store's probe deadline.
+     */
     private void ask(Watched it, long nowNanos) {
         it.isAsking = true;
         it.askedNanos = nowNanos;
@@ -192,7 +208,7 @@ final class WriterWatch implements Feature {
         });
     }
 
-    /** Does not wait for what is asked at present. */
+    /** Stops polling a store, and closes its connection in the background once any running query has finished. */
     private static void end(Watched gone) {
         gone.isOver = true;
         Thread.ofVirtual().start(() -> {
@@ -202,11 +218,15 @@ final class WriterWatch implements Feature {
         });
     }
 
-    /** Asks once, and returns for how long the primary is to rest. */
+    /**
+     * Reads the primary's per-account write counters once, and returns the minimum pause before the next query in
+     * nanoseconds.
+     */
     private long step(Watched it) throws ServerException {
         Moment since = leadsSince;
         InstanceKey primary = writer(it.store.roles());
-        // A server in trouble gets no second connection, and one with few connections gives them to those that decide.
+        // Connect only while the probe connection works, so that a struggling server gets no extra connection, and
+        // scarce connections go to the probes.
         boolean isWell = primary != null && it.store.isConnected(primary);
         if (since == null
                 || primary == null
@@ -250,13 +270,16 @@ final class WriterWatch implements Feature {
                 Writers latest = it.tally.present(new Askers(lastSeconds.get(), known), refusedNanos, now);
                 it.latest = latest;
                 tell(it, latest.silent(), now.nanos());
-                // A machine that was frozen meanwhile must not end it for hours.
+                // Cap the pause, because a machine that froze during the query would otherwise stop polling for hours.
                 yield Math.min(REST * (now.nanos() - askedNanos), RARE_NANOS);
             }
         };
     }
 
-    /** The only server that follows no other, by the first of its names; null where there are several, or none. */
+    /**
+     * Returns the only server that replicates from no other, under the first of its names, or null if there are several
+     * such servers or none.
+     */
     static @Nullable InstanceKey writer(Roles roles) {
         SortedMap<InstanceKey, String> pure = new TreeMap<>(roles.primaries());
         pure.keySet().removeIf(server -> !roles.isPurePrimary(server));
@@ -264,7 +287,10 @@ final class WriterWatch implements Feature {
         return Set.copyOf(pure.values()).size() == 1 ? pure.firstKey() : null;
     }
 
-    /** For how long the store has refused writes because it is behind. That a host does not answer is nobody's writing. */
+    /**
+     * Returns how long the store has been refusing writes, or 0 if the cause is a missing value. An unreachable host is
+     * not the fault of any writer.
+     */
     private static long behindNanos(LiveStore store, Moment now) {
         return Checker.verdict(store.state(), now).decisive().reason().hasValue() ? store.refusedNanos(now.nanos()) : 0;
     }

@@ -7,7 +7,7 @@ import dev.freno.server.features.FeatureType;
 import dev.freno.server.features.Node;
 import java.util.Map;
 
-/** Who writes to each store, and does not ask. */
+/** The feature that shows which database accounts write to each store, and which of them send no checks to freno. */
 public final class WritersType implements FeatureType {
     @Override
     public Map<String, String> keys() {

@@ -33,7 +33,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
         all = List.copyOf(features);
     }
 
-    private void each(Consumer<Feature> call) {
+    private void forEachFeature(Consumer<Feature> call) {
         for (Feature feature : all) {
             try {
                 call.accept(feature);
@@ -49,7 +49,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
 
     @Override
     public void onEvent(Event event, Entry entry) {
-        each(feature -> feature.onEvent(event, entry));
+        forEachFeature(feature -> feature.onEvent(event, entry));
     }
 
     @Override
@@ -65,7 +65,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     public void onReload(NodeConfig latest) {
-        each(feature -> feature.onReload(latest));
+        forEachFeature(feature -> feature.onReload(latest));
     }
 
     public void addRoutes(RouteTable routes) {
@@ -73,7 +73,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     public void addMetrics(MetricWriter metrics) {
-        each(feature -> feature.addMetrics(metrics));
+        forEachFeature(feature -> feature.addMetrics(metrics));
     }
 
     /** Collects the notes that the features add to a store's report. */
@@ -93,7 +93,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
     }
 
     public void stop() {
-        each(Feature::stop);
+        forEachFeature(Feature::stop);
     }
 
     /** Closes the features in the reverse order of their start. */

@@ -34,69 +34,71 @@ record AlertMessage(Alert alert, boolean isOver, String reason) {
     private static final int GROUP_BYTES = 6;
     private static final int MAX_NAMED = 3;
     private static final int MAX_NAME = 50;
-    private static final Pattern UNSEEN = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
+    private static final Pattern CONTROL_CHARACTERS = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
     /** Parses an Alertmanager notification, and rejects any other request body with an explanation. */
     static AlertMessage parse(byte[] body, long nowMillis) throws Rejected {
         Fields message = RequestBody.object(body);
-        String group = text(message, "groupKey");
-        demand(!group.isEmpty(), "there is no groupKey: this is not a message of Alertmanager");
+        String group = readString(message, "groupKey");
+        require(!group.isEmpty(), "there is no groupKey: this is not a message of Alertmanager");
         Set<String> firing = new LinkedHashSet<>();
-        Set<String> over = new LinkedHashSet<>();
+        Set<String> resolved = new LinkedHashSet<>();
         long oldestFiring = Long.MAX_VALUE;
-        long newestOver = 0;
+        long newestResolved = 0;
         List<Fields> alerts = message.all("alerts");
-        demand(alerts.size() == message.list("alerts").size(), "an alert is not an object");
+        require(alerts.size() == message.list("alerts").size(), "an alert is not an object");
         for (Fields alert : alerts) {
-            String name = text(alert.fields("labels"), "alertname");
-            name = name.isEmpty() ? "without a name" : shown(name);
-            if (text(alert, "status").equals("resolved")) {
-                over.add(name);
-                newestOver =
-                        Math.max(newestOver, Math.max(millis(alert, "startsAt", 0), millis(alert, "endsAt", 0) - 1));
+            String name = readString(alert.fields("labels"), "alertname");
+            name = name.isEmpty() ? "without a name" : sanitizeName(name);
+            if (readString(alert, "status").equals("resolved")) {
+                resolved.add(name);
+                newestResolved = Math.max(
+                        newestResolved,
+                        Math.max(readEpochMillis(alert, "startsAt", 0), readEpochMillis(alert, "endsAt", 0) - 1));
             } else {
                 firing.add(name);
-                oldestFiring = Math.min(oldestFiring, millis(alert, "startsAt", nowMillis));
+                oldestFiring = Math.min(oldestFiring, readEpochMillis(alert, "startsAt", nowMillis));
             }
         }
-        demand(!firing.isEmpty() || !over.isEmpty(), "there is no alert in the message");
+        require(!firing.isEmpty() || !resolved.isEmpty(), "there is no alert in the message");
         // Alerts that Alertmanager's max_alerts setting has cut from the notification may still be firing.
-        boolean isWhole =
+        boolean isComplete =
                 String.valueOf(message.getOrDefault("truncatedAlerts", 0)).equals("0");
-        boolean isOver = firing.isEmpty() && isWhole && text(message, "status").equals("resolved");
+        boolean isOver =
+                firing.isEmpty() && isComplete && readString(message, "status").equals("resolved");
         return new AlertMessage(
                 new Alert(
-                        hash(text(message, "externalURL") + '\n' + group),
-                        firing.isEmpty() ? newestOver : oldestFiring),
+                        hashGroup(readString(message, "externalURL") + '\n' + group),
+                        firing.isEmpty() ? newestResolved : oldestFiring),
                 isOver,
-                reason(List.copyOf(firing.isEmpty() ? over : firing)) + (isOver ? " is over" : ""));
+                describeAlerts(List.copyOf(firing.isEmpty() ? resolved : firing)) + (isOver ? " is over" : ""));
     }
 
-    private static void demand(boolean isSo, String otherwise) throws Rejected {
-        if (!isSo) {
-            throw Rejected.badInput(otherwise);
+    private static void require(boolean condition, String message) throws Rejected {
+        if (!condition) {
+            throw Rejected.badInput(message);
         }
     }
 
     /** Returns a string field of a JSON object, or an empty string if the field is absent. */
-    private static String text(Fields object, String key) throws Rejected {
-        demand(!object.containsKey(key) || object.known(key) != null, Rejected.quoted(key) + " is not a text");
+    private static String readString(Fields object, String key) throws Rejected {
+        require(!object.containsKey(key) || object.known(key) != null, Rejected.quoted(key) + " is not a text");
         return object.text(key);
     }
 
-    private static long millis(Fields alert, String key, long otherwise) throws Rejected {
-        String text = text(alert, key);
+    private static long readEpochMillis(Fields alert, String key, long fallback) throws Rejected {
+        String text = readString(alert, key);
         try {
             return text.isEmpty()
-                    ? otherwise
+                    ? fallback
                     : Math.max(0, OffsetDateTime.parse(text).toInstant().toEpochMilli());
-        } catch (DateTimeException | ArithmeticException none) {
+        } catch (DateTimeException | ArithmeticException invalid) {
             throw Rejected.badInput(key + " is not a time: " + Rejected.quoted(text));
         }
     }
 
-    private static String shown(String name) {
-        String line = UNSEEN.matcher(name).replaceAll("?");
+    private static String sanitizeName(String name) {
+        String line = CONTROL_CHARACTERS.matcher(name).replaceAll("?");
         return line.codePointCount(0, line.length()) <= MAX_NAME
                 ? line
                 : line.substring(0, line.offsetByCodePoints(0, MAX_NAME - 1)) + "…";
@@ -105,13 +107,13 @@ record AlertMessage(Alert alert, boolean isOver, String reason) {
     /**
      * Lists the first alert names as the reason of a throttle rule, within {@link RuleOrigin#MAX_REASON} characters.
      */
-    private static String reason(List<String> names) {
+    private static String describeAlerts(List<String> names) {
         int more = names.size() - MAX_NAMED;
         return "alert " + String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMED)))
                 + (more > 0 ? " and " + more + " more" : "");
     }
 
-    private static String hash(String name) {
+    private static String hashGroup(String name) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(Arrays.copyOf(digest, GROUP_BYTES));

@@ -35,10 +35,10 @@ public final class AlertRoutes {
      * Default lifetime of an alert's throttle rule. With the Alertmanager configuration from the manual, the rule
      * survives one lost notification.
      */
-    private static final Duration USUAL = Duration.ofMinutes(15);
+    private static final Duration DEFAULT_DURATION = Duration.ofMinutes(15);
 
-    private static final Duration LONGEST = Duration.ofDays(1);
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,6})([smh])");
+    private static final Duration MAX_DURATION = Duration.ofDays(1);
+    private static final Pattern DURATION_PATTERN = Pattern.compile("([0-9]{1,6})([smh])");
 
     private static final String STORE = "store";
     private static final String FOR = "for";
@@ -48,8 +48,8 @@ public final class AlertRoutes {
 
     private static final String OVER = "over";
     private static final String REASON = "reason";
-    private static final Set<String> OF_CLIENTS = Set.of(STORE, FOR);
-    private static final Set<String> OF_NODES = Set.of(STORE, FOR, ALERT, OVER, REASON);
+    private static final Set<String> CLIENT_PARAMETERS = Set.of(STORE, FOR);
+    private static final Set<String> FORWARDED_PARAMETERS = Set.of(STORE, FOR, ALERT, OVER, REASON);
 
     private final NodeParts node;
     private final CommandRunner commands;
@@ -60,18 +60,18 @@ public final class AlertRoutes {
     }
 
     /** Throttles the app for a firing alert group, or removes that group's throttle rule once the group is resolved. */
-    public Answer told(Call call) throws Rejected {
-        boolean isPassedOn = call.query(ALERT) != null;
-        demandKnown(call.target(), isPassedOn ? OF_NODES : OF_CLIENTS);
-        if (isPassedOn) {
-            return commands.carryOut(call, command(call));
+    public Answer handleNotification(Call call) throws Rejected {
+        boolean isForwarded = call.query(ALERT) != null;
+        rejectUnknownParameters(call.target(), isForwarded ? FORWARDED_PARAMETERS : CLIENT_PARAMETERS);
+        if (isForwarded) {
+            return commands.carryOut(call, buildCommand(call));
         }
         // Report errors in the URL before errors in the body.
-        command(with(call, new AlertMessage(new Alert("0", 0), false, "")));
+        buildCommand(withMessageInQuery(call, new AlertMessage(new Alert("0", 0), false, "")));
         RequestBody.demandJson(call.context().request());
         AlertMessage message = parse(call.body());
-        Call whole = with(call, message);
-        return commands.carryOut(whole, command(whole));
+        Call completeCall = withMessageInQuery(call, message);
+        return commands.carryOut(completeCall, buildCommand(completeCall));
     }
 
     /** Parses one notification at a time, because parsing a large one takes tens of megabytes. */
@@ -83,19 +83,19 @@ public final class AlertRoutes {
      * Rejects unknown query parameters. A typo would otherwise throttle the app on all stores, or for the wrong
      * duration.
      */
-    private static void demandKnown(String target, Set<String> known) throws Rejected {
+    private static void rejectUnknownParameters(String target, Set<String> allowed) throws Rejected {
         int path = TargetText.pathEnd(target);
         for (String parameter :
                 target.substring(Math.min(path + 1, target.length())).split("&", -1)) {
             String name = parameter.split("=", 2)[0];
-            if (!name.isEmpty() && !known.contains(name)) {
+            if (!name.isEmpty() && !allowed.contains(name)) {
                 throw Rejected.badInput(Rejected.quoted(name) + " is no parameter here: there are " + STORE + " and "
                         + FOR + ", as in /alert/archiver?store=main1&for=15m");
             }
         }
     }
 
-    private static Call with(Call call, AlertMessage message) {
+    private static Call withMessageInQuery(Call call, AlertMessage message) {
         String target = call.target();
         String query = ALERT
                 + '='
@@ -109,37 +109,38 @@ public final class AlertRoutes {
         return call.with(target + (target.indexOf('?') < 0 ? '?' : '&') + query);
     }
 
-    private RuleCommand command(Call call) throws Rejected {
+    private RuleCommand buildCommand(Call call) throws Rejected {
         String app = Parameters.nonInternalApp(call.parameter("app"), "throttled");
-        String store = store(call.query(STORE));
+        String store = validateStore(call.query(STORE));
         String time = call.query(FOR);
-        Duration held = time == null ? USUAL : time(time);
-        String told = String.valueOf(call.query(ALERT));
-        Alert alert = Scope.parse(told).alert();
+        Duration duration = time == null ? DEFAULT_DURATION : parseDuration(time);
+        String alertParameter = String.valueOf(call.query(ALERT));
+        Alert alert = Scope.parse(alertParameter).alert();
         if (alert == null) {
-            throw Rejected.badInput(Rejected.quoted(told) + " is no alert: Alertmanager sends them in the body");
+            throw Rejected.badInput(
+                    Rejected.quoted(alertParameter) + " is no alert: Alertmanager sends them in the body");
         }
         if ("true".equals(call.query(OVER))) {
             return new RuleCommand.UnthrottleApp(app, store, alert, commands.origin(call));
         }
-        Expiry expiry = new Expiry(node.moments().now().epochMillis() + held.toMillis());
+        Expiry expiry = new Expiry(node.moments().now().epochMillis() + duration.toMillis());
         return new RuleCommand.ThrottleApp(app, store, alert, 1.0, expiry, expiry, commands.origin(call));
     }
 
     /** Rejects an unknown store name, because a rule on that store would silently throttle nothing. */
-    private @Nullable String store(@Nullable String name) throws Rejected {
+    private @Nullable String validateStore(@Nullable String name) throws Rejected {
         String store = Parameters.store(name);
         if (store == null
                 || node.stores().all().stream()
-                        .anyMatch(known -> known.key().name().equals(store)
-                                || known.state().spec().policy().fallback())) {
+                        .anyMatch(served -> served.key().name().equals(store)
+                                || served.state().spec().policy().fallback())) {
             return store;
         }
         throw Rejected.badInput("there is no store " + Rejected.quoted(store));
     }
 
-    private static Duration time(String text) throws Rejected {
-        Matcher time = TIME.matcher(text);
+    private static Duration parseDuration(String text) throws Rejected {
+        Matcher time = DURATION_PATTERN.matcher(text);
         Duration found = !time.matches()
                 ? Duration.ZERO
                 : switch (time.group(2)) {
@@ -147,9 +148,9 @@ public final class AlertRoutes {
                     case "m" -> Duration.ofMinutes(Long.parseLong(time.group(1)));
                     default -> Duration.ofHours(Long.parseLong(time.group(1)));
                 };
-        if (found.isZero() || found.compareTo(LONGEST) > 0) {
+        if (found.isZero() || found.compareTo(MAX_DURATION) > 0) {
             throw Rejected.badInput(Rejected.quoted(text) + " is not a time to hold an app: 90s, 15m, 2h, up to "
-                    + LONGEST.toHours() + "h");
+                    + MAX_DURATION.toHours() + "h");
         }
         return found;
     }

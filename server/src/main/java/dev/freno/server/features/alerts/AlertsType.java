@@ -12,7 +12,7 @@ public final class AlertsType implements FeatureType {
         return new Feature() {
             @Override
             public void addRoutes(RouteTable routes) {
-                routes.post("/alert/:app", new AlertRoutes(node.parts(), routes.commandRunner())::told);
+                routes.post("/alert/:app", new AlertRoutes(node.parts(), routes.commandRunner())::handleNotification);
             }
         };
     }

@@ -5,7 +5,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.Moments;
 import dev.freno.server.counters.CheckCounters.CheckCountConsumer;
-import dev.freno.server.features.history.StoreSeries.Room;
+import dev.freno.server.features.history.StoreSeries.SeriesBudget;
 import dev.freno.server.net.Outage;
 import dev.freno.server.net.Worker;
 import java.io.IOException;
@@ -30,20 +30,20 @@ import org.slf4j.LoggerFactory;
  * values and {@link #MAX_COUNTS} series of check counts (by app, store and reason). Further series are dropped. When
  * the files exceed their size limit, the oldest blocks are deleted.
  *
- * <p>Thread-safe. {@link #tell} reads files, so it must not be called on an event loop.
+ * <p>Thread-safe. {@link #read} reads files, so it must not be called on an event loop.
  */
 public final class History implements AutoCloseable {
     /** Interval at which new history is written to disk. */
     static final Duration STORE_INTERVAL = Duration.ofSeconds(10);
 
     /** The ten-second history is written to disk only once for this many writes of the one-second history. */
-    private static final int STORES_OF_ALL = 6;
+    private static final int WRITES_PER_COARSE_WRITE = 6;
 
     /**
      * Maximum number of seconds that a delayed sampling thread fills in. Each missed second gets the worst values of
      * the whole delay.
      */
-    static final int MAX_LATE = 10;
+    static final int MAX_MISSED_SECONDS = 10;
 
     static final Duration BY_THE_SECOND = Duration.ofHours(1);
 
@@ -61,7 +61,7 @@ public final class History implements AutoCloseable {
      * days ahead for one minute deletes only ten minutes of history too early. After days of downtime, expired history
      * is deleted gradually.
      */
-    private static final int CATCHING_UP = 10;
+    private static final int MAX_CATCH_UP_FACTOR = 10;
 
     private static final long MAX_SECONDS_IN_MEMORY = 8 << 20;
     private static final long MAX_TENS_IN_MEMORY = 16 << 20;
@@ -73,24 +73,24 @@ public final class History implements AutoCloseable {
     public static final int TEN_SECONDS = 10_000;
 
     private final Worker writer;
-    private final Sources sources;
+    private final SampleSources sources;
     private final Moments moments;
-    private final Duration kept;
+    private final Duration retention;
     private final HistoryFiles files;
-    private final Resolution seconds;
-    private final Resolution tens;
+    private final HistoryTier seconds;
+    private final HistoryTier tens;
     private final Outage outage = new Outage();
-    private long last = Long.MIN_VALUE;
+    private long lastSampledSecond = Long.MIN_VALUE;
     private long storedNanos;
 
     /**
      * The time from which the age of history blocks is measured. It follows the wall clock, but no faster than
-     * {@link #CATCHING_UP} allows.
+     * {@link #MAX_CATCH_UP_FACTOR} allows.
      */
     private long presentMillis;
 
     private long presentNanos;
-    private int times;
+    private int writeCount;
     private volatile boolean isClosed;
 
     /**
@@ -100,7 +100,7 @@ public final class History implements AutoCloseable {
      * @param checks reports the checks counted since the previous call
      * @param leads whether this node is the leader
      */
-    public record Sources(
+    public record SampleSources(
             Supplier<Map<StoreKey, StoreSeries>> stores, Consumer<CheckCountConsumer> checks, BooleanSupplier leads) {}
 
     /**
@@ -111,53 +111,53 @@ public final class History implements AutoCloseable {
      * @param hosts whether to include per-host values and to use one-second resolution where available. If false, the
      *     query is much cheaper, and a query for an app also returns the metrics of the app's stores
      */
-    public record Query(@Nullable String store, @Nullable String app, Steps steps, boolean hosts) {
+    public record Query(@Nullable String store, @Nullable String app, TimeSteps steps, boolean hosts) {
         /** Returns whether the query selects a store, given the store's name and the apps that checked it. */
-        boolean concerns(String name, Set<String> apps) {
+        boolean matchesStore(String name, Set<String> apps) {
             return (store == null || store.equals(name) || name.endsWith("/" + store))
                     && (app == null || apps.contains(app));
         }
     }
 
-    History(Worker writer, Sources sources, Moments moments, HistoryFiles files, Duration kept) {
+    History(Worker writer, SampleSources sources, Moments moments, HistoryFiles files, Duration retention) {
         this.writer = writer;
         this.sources = sources;
         this.moments = moments;
         this.files = files;
-        this.kept = kept;
-        this.seconds = new Resolution(
+        this.retention = retention;
+        this.seconds = new HistoryTier(
                 "seconds",
                 SECOND,
                 60,
-                History::roomOfABlock,
+                History::newBlockBudget,
                 files.areInMemory() ? MAX_SECONDS_IN_MEMORY : MAX_SECONDS_ON_DISK,
                 files);
-        this.tens = new Resolution(
+        this.tens = new HistoryTier(
                 "tens",
                 TEN_SECONDS,
                 120,
-                () -> new Room(MAX_METRICS, 0, MAX_COUNTS),
+                () -> new SeriesBudget(MAX_METRICS, 0, MAX_COUNTS),
                 files.areInMemory() ? MAX_TENS_IN_MEMORY : MAX_TENS_ON_DISK,
                 files);
         Moment now = moments.now();
-        this.presentMillis = seconds.newest(now.epochMillis());
+        this.presentMillis = seconds.newestBlockStart(now.epochMillis());
         this.presentNanos = now.nanos();
     }
 
-    static Room roomOfABlock() {
-        return new Room(MAX_METRICS, MAX_HOSTS, MAX_COUNTS);
+    static SeriesBudget newBlockBudget() {
+        return new SeriesBudget(MAX_METRICS, MAX_HOSTS, MAX_COUNTS);
     }
 
     /**
      * Starts recording, and continues any history that is already on disk.
      *
      * @param directory directory of the history files; null to keep the history in memory only
-     * @param kept retention period, positive
+     * @param retention retention period, positive
      */
     public static History start(
-            Worker writer, Sources sources, Moments moments, @Nullable Path directory, Duration kept) {
-        History history = new History(writer, sources, moments, open(directory), kept);
-        history.next();
+            Worker writer, SampleSources sources, Moments moments, @Nullable Path directory, Duration retention) {
+        History history = new History(writer, sources, moments, open(directory), retention);
+        history.scheduleNextSample();
         return history;
     }
 
@@ -175,11 +175,11 @@ public final class History implements AutoCloseable {
     }
 
     /** Schedules the next sample for the start of the next wall-clock second. */
-    private void next() {
+    private void scheduleNextSample() {
         long delay = SECOND - moments.now().epochMillis() % SECOND;
         writer.executeAfter(Duration.ofMillis(delay), () -> {
             if (!isClosed) {
-                next();
+                scheduleNextSample();
                 tick(moments.now());
             }
         });
@@ -187,51 +187,54 @@ public final class History implements AutoCloseable {
 
     /** Records the values and checks collected since the previous call. Called by one thread only. */
     void tick(Moment now) {
-        long over = Math.floorDiv(now.epochMillis(), SECOND) - 1;
+        long lastFullSecond = Math.floorDiv(now.epochMillis(), SECOND) - 1;
         // After a small backward clock correction, wait for the clock to catch up. After a large one, resume recording
         // at the new time.
-        if (over <= last && over > last - MAX_LATE) {
+        if (lastFullSecond <= lastSampledSecond && lastFullSecond > lastSampledSecond - MAX_MISSED_SECONDS) {
             return;
         }
-        boolean goesOn = last != Long.MIN_VALUE && over > last;
-        long first = goesOn ? Math.max(last + 1, over - MAX_LATE + 1) : over;
-        last = over;
-        Story sample = sample(new Steps(first * SECOND, (over + 1 - first) * SECOND, 1));
+        boolean isContinuous = lastSampledSecond != Long.MIN_VALUE && lastFullSecond > lastSampledSecond;
+        long first = isContinuous
+                ? Math.max(lastSampledSecond + 1, lastFullSecond - MAX_MISSED_SECONDS + 1)
+                : lastFullSecond;
+        lastSampledSecond = lastFullSecond;
+        HistorySegment sample = takeSample(new TimeSteps(first * SECOND, (lastFullSecond + 1 - first) * SECOND, 1));
         seconds.add(sample);
         tens.add(sample);
         if (now.nanos() - storedNanos >= STORE_INTERVAL.toNanos()) {
             storedNanos = now.nanos();
-            boolean isTimeForAll = ++times % STORES_OF_ALL == 0;
-            store(isTimeForAll);
-            long passedMillis =
-                    CATCHING_UP * Duration.ofNanos(now.nanos() - presentNanos).toMillis();
+            boolean isTimeForAll = ++writeCount % WRITES_PER_COARSE_WRITE == 0;
+            writeToDisk(isTimeForAll);
+            long passedMillis = MAX_CATCH_UP_FACTOR
+                    * Duration.ofNanos(now.nanos() - presentNanos).toMillis();
             presentMillis = Math.min(now.epochMillis(), presentMillis + passedMillis);
             presentNanos = now.nanos();
-            seconds.forgetBefore(presentMillis - Math.min(kept.toMillis(), BY_THE_SECOND.toMillis()));
+            seconds.deleteBefore(presentMillis - Math.min(retention.toMillis(), BY_THE_SECOND.toMillis()));
             if (isTimeForAll) {
-                tens.forgetBefore(presentMillis - kept.toMillis());
+                tens.deleteBefore(presentMillis - retention.toMillis());
             }
         }
     }
 
-    private Story sample(Steps step) {
-        Spans now = Spans.of(step.fromMillis(), step.toMillis());
+    private HistorySegment takeSample(TimeSteps step) {
+        TimeRanges now = TimeRanges.of(step.fromMillis(), step.toMillis());
         boolean leads = sources.leads().getAsBoolean();
-        Story sample = new Story(step, now, leads ? now : Spans.NONE, Room.unlimited());
+        HistorySegment sample = new HistorySegment(step, now, leads ? now : TimeRanges.NONE, SeriesBudget.unlimited());
         sources.stores().get().forEach((store, series) -> sample.put(store.toString(), series));
         sources.checks().accept((app, store, reason, checks) -> {
             if (!AppName.isInternal(app)) {
-                sample.of(store == null ? Story.UNKNOWN : store.toString()).add(0, app, reason, checks);
+                sample.of(store == null ? HistorySegment.UNKNOWN : store.toString())
+                        .add(0, app, reason, checks);
             }
         });
         return sample;
     }
 
-    private void store(boolean all) {
+    private void writeToDisk(boolean all) {
         try {
-            seconds.store();
+            seconds.flush();
             if (all) {
-                tens.store();
+                tens.flush();
             }
             if (outage.ends()) {
                 LOG.info("the history can be written again");
@@ -244,17 +247,17 @@ public final class History implements AutoCloseable {
     }
 
     /** Returns the retention period of the history. */
-    public Duration kept() {
-        return kept;
+    public Duration retention() {
+        return retention;
     }
 
     /** Reads this node's local history. Reads files, which takes tens of milliseconds or more. */
-    public Story tell(Query query) {
-        Story answer = Story.empty(query.steps());
-        long bySecond = query.hosts() ? seconds.beginning(TEN_SECONDS) : Long.MAX_VALUE;
-        tens.tell(query, answer, Long.MIN_VALUE, bySecond);
+    public HistorySegment read(Query query) {
+        HistorySegment answer = HistorySegment.empty(query.steps());
+        long bySecond = query.hosts() ? seconds.oldestBlockStart(TEN_SECONDS) : Long.MAX_VALUE;
+        tens.read(query, answer, Long.MIN_VALUE, bySecond);
         if (query.hosts()) {
-            seconds.tell(query, answer, bySecond, Long.MAX_VALUE);
+            seconds.read(query, answer, bySecond, Long.MAX_VALUE);
         }
         return answer;
     }
@@ -265,7 +268,7 @@ public final class History implements AutoCloseable {
         if (!isClosed) {
             isClosed = true;
             writer.execute(() -> {
-                store(true);
+                writeToDisk(true);
                 files.close();
             });
         }

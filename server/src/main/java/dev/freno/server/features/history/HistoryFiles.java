@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HistoryFiles implements AutoCloseable {
     /** Maximum number of damaged history files that are kept for inspection. */
-    static final int MAX_ASIDE = 3;
+    static final int MAX_DAMAGED_FILES = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryFiles.class);
     private static final String LOCK = "lock";
@@ -150,7 +150,7 @@ final class HistoryFiles implements AutoCloseable {
                 names().stream()
                         .filter(other -> other.endsWith(ASIDE))
                         .sorted(Comparator.reverseOrder())
-                        .skip(MAX_ASIDE)
+                        .skip(MAX_DAMAGED_FILES)
                         .forEach(this::delete);
             }
         } catch (IOException e) {

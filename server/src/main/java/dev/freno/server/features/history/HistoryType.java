@@ -32,7 +32,7 @@ public final class HistoryType implements FeatureType {
         private static final Logger LOG = LoggerFactory.getLogger(HistoryFeature.class);
 
         /** Time limit for the final writes at shutdown, so that a hung disk cannot keep the node from exiting. */
-        private static final Duration LAST_WRITES = Duration.ofSeconds(2);
+        private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
         private final NodeParts node;
         private final Worker writer;
@@ -56,12 +56,12 @@ public final class HistoryType implements FeatureType {
                     : null;
         }
 
-        private Map<StoreKey, StoreSeries> samples() {
+        private Map<StoreKey, StoreSeries> takeSamples() {
             Map<StoreKey, StoreSeries> samples = new HashMap<>();
             for (LiveStore store : node.stores().all()) {
                 StoreSampler sampler = samplers.get(store);
                 if (sampler != null) {
-                    samples.put(store.key(), sampler.take());
+                    samples.put(store.key(), sampler.takeSample());
                 }
             }
             return samples;
@@ -74,17 +74,17 @@ public final class HistoryType implements FeatureType {
             if (isKept) {
                 history = History.start(
                         writer,
-                        new History.Sources(
-                                this::samples, node.counters().checks().reader(), node.group()::isLeading),
+                        new History.SampleSources(
+                                this::takeSamples, node.counters().checks().reader(), node.group()::isLeading),
                         node.moments(),
                         state == null ? null : state.resolve("history"),
                         node.config().keptPast());
             }
-            HistoryRoutes ofStores = new HistoryRoutes(node, history, routes);
-            HeldRoutes held = new HeldRoutes(ofStores, routes);
-            routes.waiting("/history/stores/:storeType/:storeName", OBSERVE, ofStores::ofStore);
-            routes.waiting("/history/apps", OBSERVE, held::ofApps);
-            routes.waiting("/history/apps/:app", OBSERVE, ofStores::ofApp);
+            HistoryRoutes historyRoutes = new HistoryRoutes(node, history, routes);
+            ThrottledTimeRoutes held = new ThrottledTimeRoutes(historyRoutes, routes);
+            routes.waiting("/history/stores/:storeType/:storeName", OBSERVE, historyRoutes::storeHistory);
+            routes.waiting("/history/apps", OBSERVE, held::listThrottledApps);
+            routes.waiting("/history/apps/:app", OBSERVE, historyRoutes::appHistory);
             routes.waiting("/what-if/:storeType/:storeName", OBSERVE, held::whatIf);
         }
 
@@ -102,7 +102,7 @@ public final class HistoryType implements FeatureType {
         @Override
         public void close() {
             stop();
-            if (!writer.close(LAST_WRITES)) {
+            if (!writer.close(CLOSE_TIMEOUT)) {
                 LOG.warn("the last of the history could not be written");
             }
         }

@@ -56,7 +56,7 @@ final class StoreSampler implements StoreListener {
      * Returns the store's worst values since the previous call, as a single time step. The next sample starts from the
      * current values.
      */
-    synchronized StoreSeries take() {
+    synchronized StoreSeries takeSample() {
         observe(present);
         StoreSeries taken = worst;
         worst = StoreSeries.ofOneStep();

@@ -24,7 +24,7 @@ public final class StoreSeries {
     private static final MathContext DIGITS = new MathContext(4);
 
     private final int steps;
-    private final Room room;
+    private final SeriesBudget budget;
     private final Map<String, @Nullable Finding[]> metrics = new LinkedHashMap<>();
     private final Map<HostMetric, float[]> hosts = new LinkedHashMap<>();
     private final Map<String, Map<Reason, int[]>> apps = new LinkedHashMap<>();
@@ -37,7 +37,7 @@ public final class StoreSeries {
      * The number of time series that may still be created, shared by all stores of a history block or query result.
      * Once the budget is used up, new series are dropped.
      */
-    static final class Room {
+    static final class SeriesBudget {
         private int metrics;
         private int hosts;
         private int counts;
@@ -49,25 +49,25 @@ public final class StoreSeries {
          * @param hosts maximum number of series of host values, one for each host and metric
          * @param counts maximum number of series of check counts, one for each app, store and reason
          */
-        Room(int metrics, int hosts, int counts) {
+        SeriesBudget(int metrics, int hosts, int counts) {
             this.metrics = metrics;
             this.hosts = hosts;
             this.counts = counts;
         }
 
         /** Returns an unlimited budget of time series, for data whose size is already limited by its source. */
-        static Room unlimited() {
-            return new Room(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        static SeriesBudget unlimited() {
+            return new SeriesBudget(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
         }
     }
 
-    StoreSeries(int steps, Room room) {
+    StoreSeries(int steps, SeriesBudget budget) {
         this.steps = steps;
-        this.room = room;
+        this.budget = budget;
     }
 
     static StoreSeries ofOneStep() {
-        return new StoreSeries(1, Room.unlimited());
+        return new StoreSeries(1, SeriesBudget.unlimited());
     }
 
     /**
@@ -89,25 +89,25 @@ public final class StoreSeries {
     }
 
     /** Sets the names of the watch-only metrics, which never refuse writes. */
-    public void watches(Set<String> names) {
+    public void setWatchOnlyMetrics(Set<String> names) {
         watched = Set.copyOf(names);
     }
 
     /** Returns the worst finding in a time step among the metrics that can refuse writes, or null without data. */
-    @Nullable Finding worst(int step) {
-        return worst(step, "");
+    @Nullable Finding worstFinding(int step) {
+        return worstFinding(step, "");
     }
 
     /**
      * Returns the worst finding in a time step among the metrics that can refuse writes, ignoring one metric.
      *
-     * @param but name of the metric to ignore; empty to ignore none
+     * @param ignoredMetric name of the metric to ignore; empty to ignore none
      */
-    @Nullable Finding worst(int step, String but) {
+    @Nullable Finding worstFinding(int step, String ignoredMetric) {
         Finding worst = null;
         for (Map.Entry<String, @Nullable Finding[]> metric : metrics.entrySet()) {
             Finding found = metric.getValue()[step];
-            if (!metric.getKey().equals(but) && !watched.contains(metric.getKey()) && isWorse(found, worst)) {
+            if (!metric.getKey().equals(ignoredMetric) && !watched.contains(metric.getKey()) && isWorse(found, worst)) {
                 worst = found;
             }
         }
@@ -137,7 +137,7 @@ public final class StoreSeries {
     }
 
     /** Rounds a value to the four significant digits that the history stores. */
-    public static double shown(double value) {
+    public static double roundForDisplay(double value) {
         return Double.isNaN(value)
                 ? value
                 : new BigDecimal(Math.min(value, MAX_VALUE)).round(DIGITS).doubleValue();
@@ -153,7 +153,7 @@ public final class StoreSeries {
      * @param withMetrics whether to include the store's metrics
      */
     StoreSeries ofApp(String app, boolean withMetrics) {
-        StoreSeries only = new StoreSeries(steps, room);
+        StoreSeries only = new StoreSeries(steps, budget);
         if (withMetrics) {
             only.metrics.putAll(metrics);
         }
@@ -166,42 +166,42 @@ public final class StoreSeries {
 
     /** Records a metric's finding for a time step, unless the step already has a finding that is at least as bad. */
     void add(int step, Finding finding) {
-        @Nullable Finding[] known = metrics.get(finding.metric());
-        if (known == null && room.metrics > 0) {
-            room.metrics--;
-            known = new @Nullable Finding[steps];
-            metrics.put(finding.metric(), known);
+        @Nullable Finding[] series = metrics.get(finding.metric());
+        if (series == null && budget.metrics > 0) {
+            budget.metrics--;
+            series = new @Nullable Finding[steps];
+            metrics.put(finding.metric(), series);
         }
-        if (known != null && isWorse(finding, known[step])) {
-            known[step] = finding;
+        if (series != null && isWorse(finding, series[step])) {
+            series[step] = finding;
         }
     }
 
     /** Records a host's value for a time step, unless the step already has a higher value. */
     void add(int step, HostMetric host, float value) {
-        float[] known = hosts.get(host);
-        if (known == null && room.hosts > 0) {
-            room.hosts--;
-            known = new float[steps];
-            Arrays.fill(known, Float.NaN);
-            hosts.put(host, known);
+        float[] series = hosts.get(host);
+        if (series == null && budget.hosts > 0) {
+            budget.hosts--;
+            series = new float[steps];
+            Arrays.fill(series, Float.NaN);
+            hosts.put(host, series);
         }
-        if (known != null && (Float.isNaN(known[step]) || value > known[step])) {
-            known[step] = value;
+        if (series != null && (Float.isNaN(series[step]) || value > series[step])) {
+            series[step] = value;
         }
     }
 
     /** Adds to the number of an app's checks that were answered with the given reason in a time step. */
     void add(int step, String app, Reason reason, long checks) {
         Map<Reason, int[]> ofApp = apps.get(app);
-        int[] known = ofApp == null ? null : ofApp.get(reason);
-        if (known == null && room.counts > 0) {
-            room.counts--;
-            known = new int[steps];
-            apps.computeIfAbsent(app, added -> new EnumMap<>(Reason.class)).put(reason, known);
+        int[] series = ofApp == null ? null : ofApp.get(reason);
+        if (series == null && budget.counts > 0) {
+            budget.counts--;
+            series = new int[steps];
+            apps.computeIfAbsent(app, added -> new EnumMap<>(Reason.class)).put(reason, series);
         }
-        if (known != null) {
-            known[step] = (int) Math.min(Integer.MAX_VALUE, known[step] + checks);
+        if (series != null) {
+            series[step] = (int) Math.min(Integer.MAX_VALUE, series[step] + checks);
         }
     }
 

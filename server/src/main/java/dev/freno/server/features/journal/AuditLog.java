@@ -45,7 +45,7 @@ final class AuditLog implements AutoCloseable {
     static final Duration WINDOW = Duration.ofSeconds(10);
 
     /** Time limit for writing a command's audit line. A command must not be executed after its client has timed out. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
@@ -53,17 +53,17 @@ final class AuditLog implements AutoCloseable {
     private final AuditSettings settings;
     private final String node;
     private final Moments moments;
-    private final @Nullable LineFile file;
-    private final BlockingQueue<Line> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
+    private final @Nullable RotatingLineFile file;
+    private final BlockingQueue<PendingLine> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
     private final LineBudget refusals = new LineBudget(MAX_REFUSALS, WINDOW);
     private final Outage outage = new Outage();
     private final AtomicLong missing = new AtomicLong();
 
     /** Number of dropped lines that the audit file does not mention yet. */
-    private final AtomicLong leftOut = new AtomicLong();
+    private final AtomicLong unreportedDrops = new AtomicLong();
 
     /** A queued audit line, and a future that completes when the line is on disk. */
-    private record Line(String text, CompletableFuture<Void> written) {}
+    private record PendingLine(String text, CompletableFuture<Void> written) {}
 
     /** Creates the audit log, which writes nothing if no audit file is configured. */
     AuditLog(Worker writer, AuditSettings settings, String node, Moments moments) {
@@ -73,26 +73,26 @@ final class AuditLog implements AutoCloseable {
         this.moments = moments;
         this.file = settings.file() == null
                 ? null
-                : new LineFile(settings.file(), settings.maxBytes(), settings.keep(), true);
+                : new RotatingLineFile(settings.file(), settings.maxBytes(), settings.keep(), true);
         // Open the file now, so that an unwritable audit file is reported before the first command.
         writer.execute(() -> write(List.of()));
         // Flush periodically. Otherwise the count of dropped lines would be written only with the next audit line.
-        writer.repeatAfter(WINDOW, this::writeWaiting);
+        writer.repeatAfter(WINDOW, this::flushQueue);
     }
 
     void write(Event event, Moment now) {
-        String line = file == null ? null : line(event, now.epochMillis());
+        String line = file == null ? null : formatEvent(event, now.epochMillis());
         if (line == null) {
             return;
         }
         if (event instanceof Event.LoginRefused || event instanceof Event.RequestRefused) {
             refusals.tick(now.nanos());
             if (!refusals.tryTake()) {
-                leaveOut(1);
+                countDropped(1);
                 return;
             }
         }
-        var _ = add(line);
+        var _ = enqueue(line);
     }
 
     /** Returns whether a command must be recorded in the audit file before it is executed ({@code Audit.Required}). */
@@ -105,13 +105,16 @@ final class AuditLog implements AutoCloseable {
      *
      * @throws IOException if the line cannot be written in time
      */
-    void demand(RuleCommand command, Sender sender) throws IOException {
+    void recordBeforeExecution(RuleCommand command, Sender sender) throws IOException {
         if (!settings.required()) {
             return;
         }
         try {
-            add(command(command, sender).put("outcome", "asked").closeObject().text())
-                    .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+            enqueue(beginCommandLine(command, sender)
+                            .put("outcome", "asked")
+                            .closeObject()
+                            .text())
+                    .orTimeout(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
             throw new IOException(
@@ -129,40 +132,40 @@ final class AuditLog implements AutoCloseable {
         return missing.get();
     }
 
-    private void leaveOut(int lines) {
-        leftOut.addAndGet(lines);
+    private void countDropped(int lines) {
+        unreportedDrops.addAndGet(lines);
         missing.addAndGet(lines);
     }
 
-    private CompletableFuture<Void> add(String text) {
-        Line line = new Line(text, new CompletableFuture<>());
+    private CompletableFuture<Void> enqueue(String text) {
+        PendingLine line = new PendingLine(text, new CompletableFuture<>());
         if (waiting.offer(line)) {
-            writer.execute(this::writeWaiting);
+            writer.execute(this::flushQueue);
         } else {
-            leaveOut(1);
+            countDropped(1);
             line.written.completeExceptionally(new IOException("too many lines wait for the disk"));
         }
         return line.written;
     }
 
     /** Writes all queued audit lines with a single sync to disk. */
-    private void writeWaiting() {
-        List<Line> lines = new ArrayList<>();
+    private void flushQueue() {
+        List<PendingLine> lines = new ArrayList<>();
         waiting.drainTo(lines);
-        if (!lines.isEmpty() || leftOut.get() > 0) {
+        if (!lines.isEmpty() || unreportedDrops.get() > 0) {
             write(lines);
         }
     }
 
-    private void write(List<Line> lines) {
+    private void write(List<PendingLine> lines) {
         if (file == null) {
             return;
         }
-        long untold = leftOut.getAndSet(0);
+        long unreported = unreportedDrops.getAndSet(0);
         StringBuilder text = new StringBuilder();
-        if (untold > 0) {
-            text.append(begin(moments.now().epochMillis(), "left out", null)
-                            .put("lines", untold)
+        if (unreported > 0) {
+            text.append(beginLine(moments.now().epochMillis(), "left out", null)
+                            .put("lines", unreported)
                             .closeObject()
                             .text())
                     .append('\n');
@@ -171,8 +174,8 @@ final class AuditLog implements AutoCloseable {
         try {
             file.append(text.toString());
         } catch (IOException | RuntimeException e) {
-            leftOut.addAndGet(untold);
-            leaveOut(lines.size());
+            unreportedDrops.addAndGet(unreported);
+            countDropped(lines.size());
             if (outage.begins()) {
                 LOG.error("the audit file {} cannot be written: {}", settings.file(), e.toString());
             }
@@ -180,28 +183,33 @@ final class AuditLog implements AutoCloseable {
             return;
         }
         if (outage.ends()) {
-            LOG.info("the audit file {} can be written again, lines left out: {}", settings.file(), untold);
+            LOG.info("the audit file {} can be written again, lines left out: {}", settings.file(), unreported);
         }
         lines.forEach(line -> line.written.complete(null));
     }
 
     /** Formats an event as an audit line, or returns null for events that are not audited, such as host failures. */
-    private @Nullable String line(Event event, long at) {
+    private @Nullable String formatEvent(Event event, long at) {
         return switch (event) {
-            case Event.RuleCommanded it -> end(command(it.command(), it.sender()), it.outcome());
-            case Event.LoginRefused it -> end(begin(at, "login", it.sender()), new Outcome.NotDone(it.why()));
-            case Event.RequestRefused it ->
-                end(begin(at, "request", it.sender()).put("request", it.request()), new Outcome.NotDone(it.why()));
-            case Event.AccessChanged it -> changed(begin(at, "access", null), it.added(), it.changed(), it.removed());
-            case Event.ConfigurationReloaded it ->
-                changed(begin(at, "reload", null), it.added(), it.changed(), it.removed());
-            case Event.ConfigurationRefused it ->
-                end(begin(at, "reload", null), new Outcome.NotDone("errors: " + it.errors()));
-            case Event.MembersChanged it ->
-                begin(at, "members", null)
-                        .put("added", it.added())
-                        .put("removed", it.removed())
-                        .put("members", it.members())
+            case Event.RuleCommanded details ->
+                finishLine(beginCommandLine(details.command(), details.sender()), details.outcome());
+            case Event.LoginRefused details ->
+                finishLine(beginLine(at, "login", details.sender()), new Outcome.NotDone(details.why()));
+            case Event.RequestRefused details ->
+                finishLine(
+                        beginLine(at, "request", details.sender()).put("request", details.request()),
+                        new Outcome.NotDone(details.why()));
+            case Event.AccessChanged details ->
+                finishWithChanges(beginLine(at, "access", null), details.added(), details.changed(), details.removed());
+            case Event.ConfigurationReloaded details ->
+                finishWithChanges(beginLine(at, "reload", null), details.added(), details.changed(), details.removed());
+            case Event.ConfigurationRefused details ->
+                finishLine(beginLine(at, "reload", null), new Outcome.NotDone("errors: " + details.errors()));
+            case Event.MembersChanged details ->
+                beginLine(at, "members", null)
+                        .put("added", details.added())
+                        .put("removed", details.removed())
+                        .put("members", details.members())
                         .put("outcome", "done")
                         .closeObject()
                         .text();
@@ -210,7 +218,7 @@ final class AuditLog implements AutoCloseable {
         };
     }
 
-    private JsonWriter begin(long atMillis, String what, @Nullable Sender sender) {
+    private JsonWriter beginLine(long atMillis, String what, @Nullable Sender sender) {
         JsonWriter line = JsonWriter.plainObject()
                 .put("at", Instant.ofEpochMilli(atMillis))
                 .put("node", node)
@@ -226,50 +234,53 @@ final class AuditLog implements AutoCloseable {
      * Starts the audit line of a command. The line before the execution and the line with the outcome have the same
      * timestamp.
      */
-    private JsonWriter command(RuleCommand command, Sender sender) {
+    private JsonWriter beginCommandLine(RuleCommand command, Sender sender) {
         long at = command.origin().atMillis();
         JsonWriter line =
                 switch (command) {
-                    case RuleCommand.ThrottleApp it ->
-                        ofApp(begin(at, "throttle-app", sender), it)
-                                .put("ratio", it.ratio())
-                                .putKnown("until", until(it.expiry()));
-                    case RuleCommand.UnthrottleApp it -> ofApp(begin(at, "unthrottle-app", sender), it);
-                    case RuleCommand.ExemptApp it ->
-                        ofApp(begin(at, "exempt-app", sender), it).putKnown("until", until(it.expiry()));
-                    case RuleCommand.UnexemptApp it -> ofApp(begin(at, "unexempt-app", sender), it);
-                    case RuleCommand.SkipHost it ->
-                        begin(at, "skip-host", sender).put("host", it.host()).putKnown("until", until(it.expiry()));
-                    case RuleCommand.RecoverHost it ->
-                        begin(at, "recover-host", sender).put("host", it.host());
-                    case RuleCommand.DropExpired _ -> begin(at, "drop-expired", sender);
+                    case RuleCommand.ThrottleApp details ->
+                        putApp(beginLine(at, "throttle-app", sender), details)
+                                .put("ratio", details.ratio())
+                                .putKnown("until", formatExpiry(details.expiry()));
+                    case RuleCommand.UnthrottleApp details -> putApp(beginLine(at, "unthrottle-app", sender), details);
+                    case RuleCommand.ExemptApp details ->
+                        putApp(beginLine(at, "exempt-app", sender), details)
+                                .putKnown("until", formatExpiry(details.expiry()));
+                    case RuleCommand.UnexemptApp details -> putApp(beginLine(at, "unexempt-app", sender), details);
+                    case RuleCommand.SkipHost details ->
+                        beginLine(at, "skip-host", sender)
+                                .put("host", details.host())
+                                .putKnown("until", formatExpiry(details.expiry()));
+                    case RuleCommand.RecoverHost details ->
+                        beginLine(at, "recover-host", sender).put("host", details.host());
+                    case RuleCommand.DropExpired _ -> beginLine(at, "drop-expired", sender);
                 };
         return line.putKnown("reason", command.origin().reason());
     }
 
-    private static JsonWriter ofApp(JsonWriter line, RuleCommand.OfApp command) {
+    private static JsonWriter putApp(JsonWriter line, RuleCommand.OfApp command) {
         return line.put("app", command.app()).putKnown("store", command.store());
     }
 
-    private static @Nullable Object until(@Nullable Expiry expiry) {
+    private static @Nullable Object formatExpiry(@Nullable Expiry expiry) {
         return expiry == null ? null : expiry.isPermanent() ? "for ever" : Instant.ofEpochMilli(expiry.epochMillis());
     }
 
-    private static String changed(JsonWriter line, List<?> added, List<?> changed, List<?> removed) {
-        return end(line.put("added", added).put("changed", changed).put("removed", removed), Outcome.DONE);
+    private static String finishWithChanges(JsonWriter line, List<?> added, List<?> changed, List<?> removed) {
+        return finishLine(line.put("added", added).put("changed", changed).put("removed", removed), Outcome.DONE);
     }
 
-    private static String end(JsonWriter line, Outcome outcome) {
+    private static String finishLine(JsonWriter line, Outcome outcome) {
         return switch (outcome) {
             case Outcome.Done _ -> line.put("outcome", "done").closeObject().text();
-            case Outcome.NotDone it ->
+            case Outcome.NotDone details ->
                 line.put("outcome", "refused")
-                        .put("why", it.why())
+                        .put("why", details.why())
                         .closeObject()
                         .text();
-            case Outcome.Unknown it ->
+            case Outcome.Unknown details ->
                 line.put("outcome", "unknown")
-                        .put("why", it.why())
+                        .put("why", details.why())
                         .closeObject()
                         .text();
         };
@@ -279,7 +290,7 @@ final class AuditLog implements AutoCloseable {
     @Override
     public void close() {
         writer.execute(() -> {
-            writeWaiting();
+            flushQueue();
             if (file != null) {
                 file.close();
             }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@code /events} route, which returns the merged events of all nodes of the group. */
 final class EventRoutes {
-    private static final int USUAL_LIMIT = 200;
+    private static final int DEFAULT_LIMIT = 200;
     private static final int MAX_LIMIT = 5_000;
     private static final List<String> COLUMNS =
             List.of("At", "Type", "Topic", "Text", "Node", "Store", "Host", "App", "By", "From", "Reason", "Id");
@@ -46,12 +46,12 @@ final class EventRoutes {
     }
 
     public Answer events(Call call) throws Rejected {
-        Journal.Query question = question(call);
-        List<OtherNodes.PeerReply> answers = routes.askOthers(call, target(call, question), member -> true);
-        return routes.make(() -> tell(call, question.withHosts(hosts(question.store())), answers));
+        Journal.Query query = parseQuery(call);
+        List<OtherNodes.PeerReply> answers = routes.askOthers(call, buildPeerUrl(call, query), member -> true);
+        return routes.make(() -> mergeAndRender(call, query.withHosts(hostNamesOf(query.store())), answers));
     }
 
-    private Journal.Query question(Call call) throws Rejected {
+    private Journal.Query parseQuery(Call call) throws Rejected {
         Parameters.TimeRange range = Parameters.timeRange(
                 call.query("from"), call.query("to"), node.moments().now().epochMillis());
         String topic = call.query("topic");
@@ -61,11 +61,11 @@ final class EventRoutes {
                 call.query("app"),
                 call.text("store"),
                 Set.of(),
-                topic == null ? null : topic(topic),
-                Parameters.count(call.query("limit"), USUAL_LIMIT, MAX_LIMIT, "a limit"));
+                topic == null ? null : parseTopic(topic),
+                Parameters.count(call.query("limit"), DEFAULT_LIMIT, MAX_LIMIT, "a limit"));
     }
 
-    private static Topic topic(String text) throws Rejected {
+    private static Topic parseTopic(String text) throws Rejected {
         return Arrays.stream(Topic.values())
                 .filter(topic -> topic.name().equalsIgnoreCase(text))
                 .findFirst()
@@ -77,15 +77,15 @@ final class EventRoutes {
      * Builds the request for other nodes with absolute timestamps, because clocks differ. The timestamps come first, so
      * they override the client's own {@code from} and {@code to}.
      */
-    private static String target(Call call, Journal.Query question) {
-        String asked = call.target()
+    private static String buildPeerUrl(Call call, Journal.Query query) {
+        String clientQuery = call.target()
                 .substring(Math.min(
                         TargetText.pathEnd(call.target()) + 1, call.target().length()));
-        return "/events?format=json&from=" + question.fromMillis() + "&to=" + question.toMillis() + "&" + asked;
+        return "/events?format=json&from=" + query.fromMillis() + "&to=" + query.toMillis() + "&" + clientQuery;
     }
 
     /** Returns all lower-case names that a skip-host command may have used for the hosts of a store. */
-    private Set<String> hosts(@Nullable String store) {
+    private Set<String> hostNamesOf(@Nullable String store) {
         Set<String> names = new HashSet<>();
         for (LiveStore live : node.stores().all()) {
             StoreKey key = live.key();
@@ -106,38 +106,37 @@ final class EventRoutes {
         return names;
     }
 
-    private Answer tell(Call call, Journal.Query question, List<OtherNodes.PeerReply> answers) throws Rejected {
-        List<SearchResult> all = new ArrayList<>(List.of(journal.find(question)));
+    private Answer mergeAndRender(Call call, Journal.Query query, List<OtherNodes.PeerReply> answers) throws Rejected {
+        List<EventSearchResult> all = new ArrayList<>(List.of(journal.find(query)));
         Map<String, String> missing = new LinkedHashMap<>();
         for (OtherNodes.PeerReply answer : answers) {
             String node = answer.member().name();
             switch (answer) {
                 case OtherNodes.PeerReply.Silent silent -> missing.put(node, silent.why());
-                case OtherNodes.PeerReply.Answered told -> {
+                case OtherNodes.PeerReply.Answered reply -> {
                     try {
-                        all.add(SearchResult.parse(told.body().getBytes()));
+                        all.add(EventSearchResult.parse(reply.body().getBytes()));
                     } catch (IOException e) {
                         missing.put(node, "answers what this node does not understand");
                     }
                 }
             }
         }
-        SearchResult found = SearchResult.merge(all, question.limit());
+        EventSearchResult found = EventSearchResult.merge(all, query.limit());
         return Csv.isWanted(call.context().request(), call.query("format"))
-                ? csv(found)
-                : json(found, question, missing);
+                ? renderCsv(found)
+                : renderJson(found, query, missing);
     }
 
-    private static Answer json(SearchResult found, Journal.Query question, Map<String, String> missing) {
+    private static Answer renderJson(EventSearchResult found, Journal.Query query, Map<String, String> missing) {
         JsonWriter json = JsonWriter.object().openArray("Events");
         found.entries().forEach(entry -> json.addRaw(entry.json()));
         json.closeArray().put("More", found.more()).openArray("Missing");
-        missing.forEach(
-                (node, why) -> RouteTable.putMissing(json, node, question.fromMillis(), question.toMillis(), why));
+        missing.forEach((node, why) -> RouteTable.putMissing(json, node, query.fromMillis(), query.toMillis(), why));
         return Answer.json(json);
     }
 
-    private static Answer csv(SearchResult found) {
+    private static Answer renderCsv(EventSearchResult found) {
         Csv csv = new Csv(COLUMNS);
         for (Entry entry : found.entries()) {
             csv.add(Arrays.asList(

@@ -58,25 +58,25 @@ final class Journal implements AutoCloseable {
     private final Worker writer;
     private final String node;
     private final @Nullable Path directory;
-    private final Duration kept;
+    private final Duration retention;
     private final Moments moments;
     private final String idPrefix;
 
     // Each category of events has its own capacity, so a flood in one category cannot evict the events of another.
 
     /** Changes to rules, configuration and access. These events cannot be reconstructed, so they have no rate limit. */
-    private final Section deeds;
+    private final EventCategory changes;
 
     /** Refused logins and requests, which any client can cause in unlimited numbers. */
-    private final Section refusals;
+    private final EventCategory refusals;
 
     /** Events about stores and about the group of freno nodes. */
-    private final Section stores;
+    private final EventCategory stores;
 
     /** Events about single hosts and host discovery. A network outage can cause thousands of these events at once. */
-    private final Section hosts;
+    private final EventCategory hosts;
 
-    private final List<Section> sections;
+    private final List<EventCategory> categories;
 
     private final CountDownLatch filesAreRead = new CountDownLatch(1);
     private final Outage outage = new Outage();
@@ -84,23 +84,23 @@ final class Journal implements AutoCloseable {
     /**
      * The events of one category, newest first, guarded by this object's monitor. Only the writer thread uses the file.
      */
-    private static final class Section {
+    private static final class EventCategory {
         private final String name;
-        private final int most;
+        private final int capacity;
         private final Topic topic;
         private final LineBudget budget;
-        private final @Nullable LineFile file;
+        private final @Nullable RotatingLineFile file;
         private final Deque<Entry> entries = new ArrayDeque<>();
         private boolean isFileBegun;
 
-        private Section(String name, int most, int atOnce, Topic topic, @Nullable Path directory) {
+        private EventCategory(String name, int capacity, int maxPerWindow, Topic topic, @Nullable Path directory) {
             this.name = name;
-            this.most = most;
+            this.capacity = capacity;
             this.topic = topic;
-            this.budget = new LineBudget(atOnce, WINDOW);
+            this.budget = new LineBudget(maxPerWindow, WINDOW);
             this.file = directory == null
                     ? null
-                    : new LineFile(directory.resolve(name + ".jsonl"), most * BYTES_PER_ENTRY, 1, false);
+                    : new RotatingLineFile(directory.resolve(name + ".jsonl"), capacity * BYTES_PER_ENTRY, 1, false);
         }
     }
 
@@ -110,81 +110,81 @@ final class Journal implements AutoCloseable {
      * @param node this node's name in its group
      * @param directory directory of the journal files; null to keep events in memory only
      * @param older receives the most recent events once the files have been loaded
-     * @param kept retention period for events
+     * @param retention retention period for events
      */
     Journal(
             Worker writer,
             String node,
             @Nullable Path directory,
-            Duration kept,
+            Duration retention,
             Moments moments,
             Consumer<List<Entry>> older) {
         this.writer = writer;
         this.node = node;
         this.directory = directory;
-        this.kept = kept;
+        this.retention = retention;
         this.moments = moments;
         this.idPrefix = Long.toString(moments.now().epochMillis(), Character.MAX_RADIX) + "-";
-        this.deeds = new Section("deeds", MAX_KEPT, Integer.MAX_VALUE, Topic.RULES, directory);
-        this.refusals = new Section("refusals", MAX_REFUSALS, MAX_REFUSALS_AT_ONCE, Topic.ACCESS, directory);
-        this.stores = new Section("stores", MAX_KEPT, MAX_AT_ONCE, Topic.STORES, directory);
-        this.hosts = new Section("hosts", MAX_KEPT, MAX_AT_ONCE, Topic.HOSTS, directory);
-        this.sections = List.of(deeds, refusals, stores, hosts);
+        this.changes = new EventCategory("deeds", MAX_KEPT, Integer.MAX_VALUE, Topic.RULES, directory);
+        this.refusals = new EventCategory("refusals", MAX_REFUSALS, MAX_REFUSALS_AT_ONCE, Topic.ACCESS, directory);
+        this.stores = new EventCategory("stores", MAX_KEPT, MAX_AT_ONCE, Topic.STORES, directory);
+        this.hosts = new EventCategory("hosts", MAX_KEPT, MAX_AT_ONCE, Topic.HOSTS, directory);
+        this.categories = List.of(changes, refusals, stores, hosts);
         writer.execute(() -> {
             try {
-                sections.forEach(this::readFiles);
-                older.accept(newest());
+                categories.forEach(this::readFiles);
+                older.accept(newestEntries());
             } finally {
                 filesAreRead.countDown();
             }
         });
-        writer.repeatAfter(WINDOW, this::tellLeftOut);
+        writer.repeatAfter(WINDOW, this::reportDroppedEvents);
     }
 
     /** Records an event in its category, unless the category's rate limit is exceeded. */
     void add(Event event, Entry entry) {
         Moment now = moments.now();
-        Section section =
+        EventCategory category =
                 switch (event) {
-                    case Event.RuleEvent _, Event.ConfigurationEvent _, Event.AccessChanged _ -> deeds;
+                    case Event.RuleEvent _, Event.ConfigurationEvent _, Event.AccessChanged _ -> changes;
                     case Event.LoginRefused _, Event.RequestRefused _ -> refusals;
                     case Event.StoreEvent _, Event.GroupEvent _ -> stores;
                     case Event.HostEvent _, Event.HostDiscoveryEvent _ -> hosts;
                 };
-        tellLeftOut(section, now);
-        if (section.budget.tryTake()) {
-            add(section, entry);
+        reportDroppedEvents(category, now);
+        if (category.budget.tryTake()) {
+            add(category, entry);
         }
     }
 
     /** When a rate-limit window has ended, adds an entry with the number of events that were dropped in the window. */
-    private void tellLeftOut(Section section, Moment now) {
-        int more = section.budget.tick(now.nanos());
+    private void reportDroppedEvents(EventCategory category, Moment now) {
+        int more = category.budget.tick(now.nanos());
         if (more > 0) {
             long at = now.epochMillis();
-            String id = idPrefix + section.name + "-" + at;
+            String id = idPrefix + category.name + "-" + at;
             String text = more + " more events of this kind happened within " + WINDOW.toSeconds() + " s.";
-            add(section, new Entry(id, at, Event.Kind.FAILING, section.topic, text, node));
+            add(category, new Entry(id, at, Event.Kind.FAILING, category.topic, text, node));
         }
     }
 
-    private void add(Section section, Entry entry) {
-        synchronized (section) {
-            section.entries.addFirst(entry);
-            if (section.entries.size() > section.most) {
-                section.entries.removeLast();
+    private void add(EventCategory category, Entry entry) {
+        synchronized (category) {
+            category.entries.addFirst(entry);
+            if (category.entries.size() > category.capacity) {
+                category.entries.removeLast();
             }
         }
-        if (section.file != null && writer.waiting() < MAX_WAITING) {
-            writer.execute(() -> write(section, section.file, entry));
+        if (category.file != null && writer.waiting() < MAX_WAITING) {
+            writer.execute(() -> write(category, category.file, entry));
         }
     }
 
-    private void write(Section section, LineFile file, Entry entry) {
+    private void write(EventCategory category, RotatingLineFile file, Entry entry) {
         try {
             // Begin the first write with a newline, because a killed process may have left a partial line.
-            file.append((section.isFileBegun ? "" : "\n") + entry.json() + "\n");
-            section.isFileBegun = true;
+            file.append((category.isFileBegun ? "" : "\n") + entry.json() + "\n");
+            category.isFileBegun = true;
             if (outage.ends()) {
                 LOG.info("events can be written to {} again", directory);
             }
@@ -196,10 +196,10 @@ final class Journal implements AutoCloseable {
     }
 
     /** Loads a category's events from the files of earlier runs, up to its capacity, and skips unreadable lines. */
-    private void readFiles(Section section) {
-        long oldest = moments.now().epochMillis() - kept.toMillis();
+    private void readFiles(EventCategory category) {
+        long oldest = moments.now().epochMillis() - retention.toMillis();
         Deque<Entry> older = new ArrayDeque<>();
-        for (Path file : section.file == null ? List.<Path>of() : section.file.files()) {
+        for (Path file : category.file == null ? List.<Path>of() : category.file.files()) {
             try {
                 for (String line : new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                         .lines()
@@ -215,14 +215,14 @@ final class Journal implements AutoCloseable {
                 LOG.warn("the events in {} cannot be read: {}", file, e.toString());
             }
         }
-        synchronized (section) {
-            older.stream().limit(section.most - section.entries.size()).forEach(section.entries::addLast);
+        synchronized (category) {
+            older.stream().limit(category.capacity - category.entries.size()).forEach(category.entries::addLast);
         }
     }
 
-    private void tellLeftOut() {
+    private void reportDroppedEvents() {
         Moment now = moments.now();
-        sections.forEach(section -> tellLeftOut(section, now));
+        categories.forEach(category -> reportDroppedEvents(category, now));
     }
 
     /**
@@ -255,22 +255,22 @@ final class Journal implements AutoCloseable {
                     && (store == null || concernsStore(entry, store));
         }
 
-        private static boolean isSameApp(String asked, @Nullable String told) {
-            return told != null && AppName.folded(told).equals(AppName.folded(asked));
+        private static boolean isSameApp(String requested, @Nullable String actual) {
+            return actual != null && AppName.folded(actual).equals(AppName.folded(requested));
         }
 
         /**
          * Returns whether an event affects a store. A rule that applies to an app on all stores affects every store.
          */
-        private boolean concernsStore(Entry entry, String asked) {
-            String told = entry.store();
+        private boolean concernsStore(Entry entry, String requested) {
+            String actual = entry.store();
             String host = entry.host();
-            if (told == null) {
+            if (actual == null) {
                 return entry.app() != null || (host != null && hosts.contains(host.toLowerCase(Locale.ROOT)));
             }
-            return told.equals(asked)
-                    || (told.indexOf('/') < 0 && asked.endsWith("/" + told))
-                    || (asked.indexOf('/') < 0 && told.endsWith("/" + asked));
+            return actual.equals(requested)
+                    || (actual.indexOf('/') < 0 && requested.endsWith("/" + actual))
+                    || (requested.indexOf('/') < 0 && actual.endsWith("/" + requested));
         }
     }
 
@@ -278,7 +278,7 @@ final class Journal implements AutoCloseable {
      * Returns the events that match a query. Takes milliseconds, but waits briefly if the journal files are still being
      * loaded.
      */
-    SearchResult find(Query query) {
+    EventSearchResult find(Query query) {
         try {
             if (!filesAreRead.await(FILES_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("what happened before this start is not known yet");
@@ -288,12 +288,12 @@ final class Journal implements AutoCloseable {
         }
         // Expired events are hidden rather than deleted, because the clock may be temporarily wrong. Their number is
         // bounded.
-        long oldest = moments.now().epochMillis() - kept.toMillis();
+        long oldest = moments.now().epochMillis() - retention.toMillis();
         List<Entry> found = new ArrayList<>();
-        for (Section section : sections) {
+        for (EventCategory category : categories) {
             List<Entry> entries;
-            synchronized (section) {
-                entries = List.copyOf(section.entries);
+            synchronized (category) {
+                entries = List.copyOf(category.entries);
             }
             entries.stream()
                     .filter(entry -> entry.atMillis() >= oldest && query.matches(entry))
@@ -302,14 +302,14 @@ final class Journal implements AutoCloseable {
         }
         found.sort(Entry.NEWEST_FIRST);
         boolean more = found.size() > query.limit();
-        return new SearchResult(more ? found.subList(0, query.limit()) : found, more);
+        return new EventSearchResult(more ? found.subList(0, query.limit()) : found, more);
     }
 
-    private List<Entry> newest() {
+    private List<Entry> newestEntries() {
         List<Entry> newest = new ArrayList<>();
-        for (Section section : sections) {
-            synchronized (section) {
-                section.entries.stream().limit(EventBus.MAX_KEPT).forEach(newest::add);
+        for (EventCategory category : categories) {
+            synchronized (category) {
+                category.entries.stream().limit(EventBus.MAX_KEPT).forEach(newest::add);
             }
         }
         return newest;
@@ -319,9 +319,9 @@ final class Journal implements AutoCloseable {
     @Override
     public void close() {
         writer.execute(() -> {
-            for (Section section : sections) {
-                if (section.file != null) {
-                    section.file.close();
+            for (EventCategory category : categories) {
+                if (category.file != null) {
+                    category.file.close();
                 }
             }
         });

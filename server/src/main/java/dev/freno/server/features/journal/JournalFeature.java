@@ -30,10 +30,10 @@ final class JournalFeature implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(JournalFeature.class);
 
     /** Minimum retention for events, so that the web page shows recent events even if the history is disabled. */
-    private static final Duration LATELY = Duration.ofHours(1);
+    private static final Duration MIN_RETENTION = Duration.ofHours(1);
 
     /** Time limit for the final writes at shutdown, so that a hung disk cannot keep the node from exiting. */
-    private static final Duration LAST_WRITES = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeParts node;
     private final Worker journalWriter;
@@ -52,7 +52,7 @@ final class JournalFeature implements Feature {
                 journalWriter,
                 node.name(),
                 config.keptPast().isZero() || state == null ? null : state.resolve("events"),
-                Collections.max(List.of(config.keptPast(), LATELY)),
+                Collections.max(List.of(config.keptPast(), MIN_RETENTION)),
                 moments,
                 node.events()::remember);
         this.audit = new AuditLog(
@@ -70,7 +70,7 @@ final class JournalFeature implements Feature {
 
     @Override
     public void onCommand(RuleCommand command, Sender sender) throws IOException {
-        audit.demand(command, sender);
+        audit.recordBeforeExecution(command, sender);
     }
 
     @Override
@@ -92,8 +92,8 @@ final class JournalFeature implements Feature {
     public void close() {
         journal.close();
         audit.close();
-        boolean isWritten = journalWriter.close(LAST_WRITES);
-        isWritten &= auditWriter.close(LAST_WRITES);
+        boolean isWritten = journalWriter.close(CLOSE_TIMEOUT);
+        isWritten &= auditWriter.close(CLOSE_TIMEOUT);
         if (!isWritten) {
             LOG.warn("the last of what happened could not be written");
         }

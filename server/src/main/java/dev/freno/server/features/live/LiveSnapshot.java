@@ -22,58 +22,59 @@ final class LiveSnapshot {
     static final int MAX_EVENTS = EventBus.MAX_KEPT;
 
     /** The snapshot version of a client that has received nothing yet. */
-    private static final long NOTHING = 0;
+    private static final long NO_VERSION = 0;
 
     /**
      * Number of snapshot versions for which a removal is remembered. A client that is further behind gets a full
      * snapshot.
      */
-    private static final long REMEMBERED = 600;
+    private static final long REMEMBERED_VERSIONS = 600;
 
-    final Parts stores = new Parts();
-    final Parts apps = new Parts();
-    private final Parts fields = new Parts();
-    private final Parts events = new Parts();
+    final FragmentSet stores = new FragmentSet();
+    final FragmentSet apps = new FragmentSet();
+    private final FragmentSet fields = new FragmentSet();
+    private final FragmentSet events = new FragmentSet();
 
     /**
      * Prefix of all snapshot ids of this process, so that ids from another node or an earlier run are recognized as
      * invalid.
      */
-    private final String run;
+    private final String idPrefix;
 
-    private final Map<Long, News> news = new HashMap<>();
-    private long number = NOTHING;
+    private final Map<Long, SnapshotUpdate> updates = new HashMap<>();
+    private long version = NO_VERSION;
     private long atMillis;
 
     /**
      * One JSON fragment of the snapshot, such as a store or an app.
      *
-     * @param look a value that changes exactly when clients need the fragment again
+     * @param changeKey a value that changes exactly when clients need the fragment again
      * @param json empty if the item was removed
      */
-    private record Part(String name, Object look, String json, long changed) {}
+    private record JsonFragment(String name, Object changeKey, String json, long changed) {}
 
     /** The snapshot's JSON fragments of one kind (stores, apps, fields or events), by name. */
-    final class Parts {
-        private final NavigableMap<String, Part> byName = new TreeMap<>();
+    final class FragmentSet {
+        private final NavigableMap<String, JsonFragment> byName = new TreeMap<>();
 
-        void put(String name, Object look, Supplier<String> json) {
-            Part known = byName.get(name);
-            if (known == null || known.json.isEmpty() || !known.look.equals(look)) {
-                byName.put(name, new Part(name, look, json.get(), number));
+        void put(String name, Object changeKey, Supplier<String> json) {
+            JsonFragment existing = byName.get(name);
+            if (existing == null || existing.json.isEmpty() || !existing.changeKey.equals(changeKey)) {
+                byName.put(name, new JsonFragment(name, changeKey, json.get(), version));
             }
         }
 
         /** Marks the fragments whose names fail the predicate as removed, and drops old removal markers. */
         void retain(Predicate<String> isThere) {
-            byName.values().removeIf(part -> part.json.isEmpty() && part.changed <= number - REMEMBERED);
-            byName.replaceAll((name, part) ->
-                    part.json.isEmpty() || isThere.test(name) ? part : new Part(name, part.look, "", number));
+            byName.values().removeIf(part -> part.json.isEmpty() && part.changed <= version - REMEMBERED_VERSIONS);
+            byName.replaceAll((name, part) -> part.json.isEmpty() || isThere.test(name)
+                    ? part
+                    : new JsonFragment(name, part.changeKey, "", version));
         }
 
-        private List<Part> changedAfter(long seen, boolean gone) {
+        private List<JsonFragment> changedAfter(long clientVersion, boolean gone) {
             return byName.values().stream()
-                    .filter(part -> part.changed > seen && part.json.isEmpty() == gone)
+                    .filter(part -> part.changed > clientVersion && part.json.isEmpty() == gone)
                     .toList();
         }
     }
@@ -85,26 +86,26 @@ final class LiveSnapshot {
      * @param isAll whether the update is a full snapshot rather than only the changes
      * @param json a JSON object without its closing brace, so that fields can be appended
      */
-    record News(String id, boolean isAll, Buffer json) {}
+    record SnapshotUpdate(String id, boolean isAll, Buffer json) {}
 
     /** Creates an empty snapshot. */
     LiveSnapshot(long nowMillis) {
-        run = Long.toString(nowMillis, Character.MAX_RADIX) + "-";
+        idPrefix = Long.toString(nowMillis, Character.MAX_RADIX) + "-";
     }
 
     /** Starts the next snapshot version. Fragments that are not set again keep their content. */
     void begin(long nowMillis) {
-        number++;
+        version++;
         atMillis = nowMillis;
-        news.clear();
+        updates.clear();
     }
 
     /**
      * Sets a group of top-level JSON fields, keyed by the first field's name. The supplier returns an unclosed JSON
      * object.
      */
-    void put(String name, Object look, Supplier<JsonWriter> json) {
-        fields.put(name, look, () -> json.get().text().substring(1));
+    void put(String name, Object changeKey, Supplier<JsonWriter> json) {
+        fields.put(name, changeKey, () -> json.get().text().substring(1));
     }
 
     /** Inserts an event in timestamp order, because events from other nodes can arrive after newer local events. */
@@ -121,38 +122,40 @@ final class LiveSnapshot {
      *
      * @param id the snapshot id that the client sent, or null to get a full snapshot
      */
-    News since(@Nullable String id) {
-        long seen = NOTHING;
-        if (id != null && id.startsWith(run)) {
+    SnapshotUpdate changesSince(@Nullable String id) {
+        long clientVersion = NO_VERSION;
+        if (id != null && id.startsWith(idPrefix)) {
             try {
-                seen = Long.parseLong(id, run.length(), id.length(), 10);
+                clientVersion = Long.parseLong(id, idPrefix.length(), id.length(), 10);
             } catch (NumberFormatException none) {
                 // A malformed snapshot id is treated like a missing one, so the client gets a full snapshot.
             }
         }
-        boolean isKnown = seen > NOTHING && seen <= number && seen >= number - REMEMBERED;
-        return news.computeIfAbsent(isKnown ? seen : NOTHING, this::write);
+        boolean isKnown = clientVersion > NO_VERSION
+                && clientVersion <= version
+                && clientVersion >= version - REMEMBERED_VERSIONS;
+        return updates.computeIfAbsent(isKnown ? clientVersion : NO_VERSION, this::buildUpdate);
     }
 
-    private News write(long seen) {
-        boolean isAll = seen == NOTHING;
+    private SnapshotUpdate buildUpdate(long clientVersion) {
+        boolean isAll = clientVersion == NO_VERSION;
         JsonWriter json = JsonWriter.object().put("Now", atMillis);
-        fields.changedAfter(seen, false).forEach(part -> json.addRaw(part.json));
-        putList(json, "Stores", stores.changedAfter(seen, false), isAll);
-        putList(json, "Apps", apps.changedAfter(seen, false), isAll);
-        putList(json, "Events", events.changedAfter(seen, false), isAll);
-        List<Part> goneStores = stores.changedAfter(seen, true);
-        List<Part> goneApps = apps.changedAfter(seen, true);
+        fields.changedAfter(clientVersion, false).forEach(part -> json.addRaw(part.json));
+        putList(json, "Stores", stores.changedAfter(clientVersion, false), isAll);
+        putList(json, "Apps", apps.changedAfter(clientVersion, false), isAll);
+        putList(json, "Events", events.changedAfter(clientVersion, false), isAll);
+        List<JsonFragment> goneStores = stores.changedAfter(clientVersion, true);
+        List<JsonFragment> goneApps = apps.changedAfter(clientVersion, true);
         if (!isAll && !(goneStores.isEmpty() && goneApps.isEmpty())) {
             json.openObject("Gone")
-                    .put("Stores", goneStores.stream().map(Part::name).toList())
-                    .put("Apps", goneApps.stream().map(Part::name).toList())
+                    .put("Stores", goneStores.stream().map(JsonFragment::name).toList())
+                    .put("Apps", goneApps.stream().map(JsonFragment::name).toList())
                     .closeObject();
         }
-        return new News(run + number, isAll, Buffer.buffer(json.text()));
+        return new SnapshotUpdate(idPrefix + version, isAll, Buffer.buffer(json.text()));
     }
 
-    private static void putList(JsonWriter json, String name, List<Part> changed, boolean evenIfEmpty) {
+    private static void putList(JsonWriter json, String name, List<JsonFragment> changed, boolean evenIfEmpty) {
         if (evenIfEmpty || !changed.isEmpty()) {
             json.openArray(name);
             changed.forEach(part -> json.addRaw(part.json));

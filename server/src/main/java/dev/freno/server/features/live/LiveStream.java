@@ -4,7 +4,7 @@ import dev.freno.server.access.AccessControl.Identities;
 import dev.freno.server.access.Caller;
 import dev.freno.server.events.Event.Sender;
 import dev.freno.server.features.Node;
-import dev.freno.server.features.live.LiveSnapshot.News;
+import dev.freno.server.features.live.LiveSnapshot.SnapshotUpdate;
 import dev.freno.server.group.Member;
 import dev.freno.server.http.nodes.NodeProtocol;
 import dev.freno.server.http.nodes.OtherNodes;
@@ -47,12 +47,12 @@ final class LiveStream {
     static final int MAX_VIEWERS = 1_000;
 
     /** Maximum number of concurrent event streams for one client, identified by its login or else by its address. */
-    static final int MAX_OF_A_CLIENT = 100;
+    static final int MAX_STREAMS_PER_CLIENT = 100;
 
     private static final long TICK_MILLIS = Duration.ofSeconds(1).toMillis();
 
     /** A snapshot younger than this is reused instead of being rebuilt. */
-    private static final long NEW_NANOS = Duration.ofMillis(900).toNanos();
+    private static final long MAX_SNAPSHOT_AGE_NANOS = Duration.ofMillis(900).toNanos();
 
     private static final long FAILURE_LOG_NANOS = Duration.ofMinutes(1).toNanos();
     private static final Logger LOG = LoggerFactory.getLogger(LiveStream.class);
@@ -71,11 +71,11 @@ final class LiveStream {
 
     private final Set<Viewer> viewers = ConcurrentHashMap.newKeySet();
     private final Map<String, Integer> clients = new HashMap<>();
-    private final long notes;
+    private final long samplingTimer;
     private int admitted;
     private boolean closed;
     /** The latest snapshot refresh, which yields its completion time in monotonic nanoseconds. */
-    private @Nullable Future<Long> newest;
+    private @Nullable Future<Long> latestRefresh;
 
     /** Time of the last log message about a failure to build updates for the event streams. */
     private @Nullable Long failedNanos;
@@ -88,11 +88,11 @@ final class LiveStream {
         private final RequestContext request;
         private final HttpServerResponse response;
         private final Context loop;
-        private final Identities letInBy = node.access().identities();
+        private final Identities identitiesAtLogin = node.access().identities();
         private final Promise<Void> over = Promise.promise();
 
         /** The id of the last snapshot that was sent to this client. */
-        private @Nullable String seen;
+        private @Nullable String lastSnapshotId;
 
         /** Whether a message for this client is being built or sent. */
         private boolean busy;
@@ -102,27 +102,27 @@ final class LiveStream {
             this.request = request;
             this.response = request.request().response();
             this.loop = ((HttpServerRequestInternal) request.request()).context();
-            this.seen = request.request().getHeader("last-event-id");
+            this.lastSnapshotId = request.request().getHeader("last-event-id");
             response.exceptionHandler(broken -> over.tryComplete());
             response.closeHandler(closed -> over.tryComplete());
             // Align all viewers to the full second, so that one snapshot refresh serves all of them.
             long untilTick = TICK_MILLIS - node.moments().now().epochMillis() % TICK_MILLIS;
-            long timer = vertx.setPeriodic(untilTick, TICK_MILLIS, tick -> tell());
+            long timer = vertx.setPeriodic(untilTick, TICK_MILLIS, tick -> sendUpdate());
             over.future().onComplete(gone -> vertx.cancelTimer(timer));
-            tell();
+            sendUpdate();
         }
 
-        private void tell() {
-            if (node.access().identities() != letInBy) {
+        private void sendUpdate() {
+            if (node.access().identities() != identitiesAtLogin) {
                 // The logins have changed since this client was admitted, so it must reconnect and authenticate again.
                 end();
             } else if (!busy) {
                 busy = true;
-                news(request, seen, this::message).onComplete((news, failure) -> {
+                computeUpdate(request, lastSnapshotId, this::toServerSentEvent).onComplete((update, failure) -> {
                     if (failure != null) {
                         logFailure(failure);
                     }
-                    loop.runOnContext(go -> write(news));
+                    loop.runOnContext(go -> write(update));
                 });
             }
         }
@@ -131,21 +131,21 @@ final class LiveStream {
          * Formats an update as a server-sent event. Only a full snapshot has the {@code You} field, which signals the
          * client to discard its old state.
          */
-        private News message(News news) {
-            Buffer message = Buffer.buffer("id: " + news.id() + "\ndata: ")
-                    .appendBuffer(news.json())
-                    .appendString((news.isAll() ? you(request.caller()) : "") + "}\n\n");
-            return new News(news.id(), news.isAll(), message);
+        private SnapshotUpdate toServerSentEvent(SnapshotUpdate update) {
+            Buffer message = Buffer.buffer("id: " + update.id() + "\ndata: ")
+                    .appendBuffer(update.json())
+                    .appendString((update.isAll() ? callerField(request.caller()) : "") + "}\n\n");
+            return new SnapshotUpdate(update.id(), update.isAll(), message);
         }
 
         /**
          * Sends an update to the client. If no update could be built, sends a keep-alive comment so that proxies and
          * the client keep the connection open.
          */
-        private void write(@Nullable News news) {
-            Buffer message = news == null ? Buffer.buffer(":\n\n") : news.json();
-            boolean isNews = news == null || !news.id().equals(seen);
-            if (over.future().isComplete() || !isNews || !unsent.tryTake(message.length())) {
+        private void write(@Nullable SnapshotUpdate update) {
+            Buffer message = update == null ? Buffer.buffer(":\n\n") : update.json();
+            boolean hasChanges = update == null || !update.id().equals(lastSnapshotId);
+            if (over.future().isComplete() || !hasChanges || !unsent.tryTake(message.length())) {
                 busy = false;
                 return;
             }
@@ -153,7 +153,7 @@ final class LiveStream {
                 unsent.giveBack(message.length());
                 if (sent.succeeded()) {
                     request.client().reads();
-                    seen = news == null ? seen : news.id();
+                    lastSnapshotId = update == null ? lastSnapshotId : update.id();
                 } else { // the connection may have closed before its handlers were set
                     over.tryComplete();
                 }
@@ -179,10 +179,10 @@ final class LiveStream {
         this.unsent = node.http().unsent();
         this.view = new LiveView(node.parts(), node.events());
         this.thread = vertx.createSharedWorkerExecutor("freno-live", 1);
-        this.notes = vertx.setPeriodic(
-                LiveView.NOTE.toMillis(),
+        this.samplingTimer = vertx.setPeriodic(
+                LiveView.SAMPLE_INTERVAL.toMillis(),
                 timer -> thread.executeBlocking(() -> {
-                    view.note();
+                    view.sample();
                     return true;
                 }));
     }
@@ -191,16 +191,16 @@ final class LiveStream {
      * Handles {@code /now}: returns a full snapshot, or only the changes since the snapshot id in the {@code after}
      * parameter.
      */
-    public Future<Answer> now(Call call) throws Rejected {
+    public Future<Answer> serveSnapshot(Call call) throws Rejected {
         RequestContext request = call.context();
         String after = call.query("after");
         if (NodeProtocol.isForwarded(request.request()) && !node.group().isLeading()) {
             throw Rejected.general(HttpResponseStatus.SERVICE_UNAVAILABLE, "this node does not lead");
         }
-        return news(request, after, news -> {
+        return computeUpdate(request, after, update -> {
             // The after parameter is echoed only if it is a valid snapshot id, so it needs no JSON escaping.
-            String ids = ",\"Id\":\"" + news.id() + '"' + (news.isAll() ? "" : ",\"After\":\"" + after + '"');
-            return Answer.json(news.json().copy().appendString(ids + you(request.caller()) + "}\n"));
+            String ids = ",\"Id\":\"" + update.id() + '"' + (update.isAll() ? "" : ",\"After\":\"" + after + '"');
+            return Answer.json(update.json().copy().appendString(ids + callerField(request.caller()) + "}\n"));
         });
     }
 
@@ -208,14 +208,14 @@ final class LiveStream {
      * Handles {@code /events/stream}: sends a full snapshot and then its changes. The future completes when the client
      * disconnects or the node stops.
      */
-    public Future<Answer> stream(Call call) throws Rejected {
+    public Future<Answer> serveEventStream(Call call) throws Rejected {
         RequestContext request = call.context();
         if (HttpMethod.HEAD.equals(request.request().method())) {
             return Future.succeededFuture(Answer.text(HttpResponseStatus.OK.code(), EVENT_STREAM, ""));
         }
         Sender sender = request.sender();
         String client = sender.who() == null ? sender.client() : "user " + sender.who();
-        admit(client);
+        acquireStreamSlot(client);
         request.request()
                 .response()
                 .setChunked(true)
@@ -225,7 +225,7 @@ final class LiveStream {
         viewers.add(viewer);
         return viewer.over.future().map(over -> {
             viewers.remove(viewer);
-            leave(client);
+            releaseStreamSlot(client);
             return Answer.NOBODY_WAITS;
         });
     }
@@ -233,7 +233,7 @@ final class LiveStream {
     /**
      * Returns the JSON field {@code You} with the caller's name and access level, for appending to an unclosed object.
      */
-    private static String you(Caller caller) {
+    private static String callerField(Caller caller) {
         JsonWriter you = JsonWriter.object()
                 .openObject("You")
                 .put("Name", caller.name())
@@ -241,13 +241,14 @@ final class LiveStream {
         return "," + you.closeObject().text().substring(1);
     }
 
-    private synchronized void admit(String client) throws Rejected {
+    private synchronized void acquireStreamSlot(String client) throws Rejected {
         String full = closed
                 ? "this node stops: ask another one"
                 : admitted >= MAX_VIEWERS
                         ? "there are " + MAX_VIEWERS + " event streams already, and no more at a time"
-                        : clients.getOrDefault(client, 0) >= MAX_OF_A_CLIENT
-                                ? client + " has " + MAX_OF_A_CLIENT + " event streams already, and no more at a time"
+                        : clients.getOrDefault(client, 0) >= MAX_STREAMS_PER_CLIENT
+                                ? client + " has " + MAX_STREAMS_PER_CLIENT
+                                        + " event streams already, and no more at a time"
                                 : null;
         if (full != null) {
             throw Rejected.general(HttpResponseStatus.SERVICE_UNAVAILABLE, full);
@@ -256,7 +257,7 @@ final class LiveStream {
         clients.merge(client, 1, Integer::sum);
     }
 
-    private synchronized void leave(String client) {
+    private synchronized void releaseStreamSlot(String client) {
         admitted--;
         clients.computeIfPresent(client, (name, count) -> count == 1 ? null : count - 1);
     }
@@ -264,38 +265,40 @@ final class LiveStream {
     /**
      * Computes the changes since a client's last snapshot, and converts them with {@code make} on the view's thread.
      */
-    private <T> Future<T> news(RequestContext asker, @Nullable String seen, Function<News, T> make) {
-        return look(asker)
-                .compose(looked ->
-                        thread.executeBlocking(() -> make.apply(view.snapshot().since(seen))));
+    private <T> Future<T> computeUpdate(
+            RequestContext caller, @Nullable String lastSnapshotId, Function<SnapshotUpdate, T> make) {
+        return refreshSnapshot(caller)
+                .compose(refreshed ->
+                        thread.executeBlocking(() -> make.apply(view.snapshot().changesSince(lastSnapshotId))));
     }
 
     /**
      * Rebuilds the snapshot, unless a rebuild is in progress or has just finished.
      *
-     * @param looker the request that needs the snapshot; this method runs on that request's event loop
+     * @param requester the request that needs the snapshot; this method runs on that request's event loop
      */
-    private synchronized Future<Long> look(RequestContext looker) {
-        Future<Long> known = newest;
-        if (known != null
-                && (!known.isComplete()
-                        || (known.succeeded() && node.moments().now().nanos() - known.result() < NEW_NANOS))) {
-            return known;
+    private synchronized Future<Long> refreshSnapshot(RequestContext requester) {
+        Future<Long> previous = latestRefresh;
+        if (previous != null
+                && (!previous.isComplete()
+                        || (previous.succeeded()
+                                && node.moments().now().nanos() - previous.result() < MAX_SNAPSHOT_AGE_NANOS))) {
+            return previous;
         }
-        RequestContext asker = knownElsewhere(looker);
+        RequestContext caller = pickForwardableRequest(requester);
         Future<Long> next;
         if (node.group().isLeading()) {
-            next = onThread(() -> view.look(List.of()));
+            next = runOnViewThread(() -> view.refreshLocally(List.of()));
         } else if (node.group().status().leader() == null) {
             // Without a leader, no node monitors the group's members, so query their status directly.
-            next = others.ask(asker, "/consensus/status", member -> true)
-                    .compose(answers -> onThread(() -> view.look(answers)));
+            next = others.ask(caller, "/consensus/status", member -> true)
+                    .compose(answers -> runOnViewThread(() -> view.refreshLocally(answers)));
         } else {
-            next = thread.executeBlocking(view::questionToLeader)
-                    .compose(question -> others.ask(asker, question, Member::leads))
-                    .compose(answers -> onThread(() -> view.lookAtLeader(answers)));
+            next = thread.executeBlocking(view::leaderRequestPath)
+                    .compose(question -> others.ask(caller, question, Member::leads))
+                    .compose(answers -> runOnViewThread(() -> view.refreshFromLeader(answers)));
         }
-        newest = next;
+        latestRefresh = next;
         return next;
     }
 
@@ -303,16 +306,16 @@ final class LiveStream {
      * Picks the request on whose behalf other nodes are queried. Prefers a caller who does not use this node's local
      * token, which other nodes would reject. All viewers see the same data.
      */
-    private RequestContext knownElsewhere(RequestContext looker) {
-        return Stream.concat(Stream.of(looker), viewers.stream().map(viewer -> viewer.request))
+    private RequestContext pickForwardableRequest(RequestContext requester) {
+        return Stream.concat(Stream.of(requester), viewers.stream().map(viewer -> viewer.request))
                 .filter(request -> request.caller().source() != Caller.Source.LOCAL_TOKEN)
                 .findFirst()
-                .orElse(looker);
+                .orElse(requester);
     }
 
-    private Future<Long> onThread(Runnable look) {
+    private Future<Long> runOnViewThread(Runnable refresh) {
         return thread.executeBlocking(() -> {
-            look.run();
+            refresh.run();
             return node.moments().now().nanos();
         });
     }
@@ -332,7 +335,7 @@ final class LiveStream {
     /** Ends all event streams, and rejects new ones. */
     public synchronized void close() {
         closed = true;
-        vertx.cancelTimer(notes);
+        vertx.cancelTimer(samplingTimer);
         viewers.forEach(Viewer::end);
     }
 }

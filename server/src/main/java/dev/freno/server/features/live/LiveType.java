@@ -26,18 +26,19 @@ public final class LiveType implements FeatureType {
 
         @Override
         public void addRoutes(RouteTable routes) {
-            routes.add("/now", OBSERVE, live::now);
-            routes.add("/events/stream", OBSERVE, live::stream);
+            routes.add("/now", OBSERVE, live::serveSnapshot);
+            routes.add("/events/stream", OBSERVE, live::serveEventStream);
             // All files of the web page except index.html are under /page, so that their URLs can be relative and work
             // behind a path prefix.
-            routes.waiting("/", OPEN, call -> page.file(call, "index.html"));
-            routes.waiting("/page/:file", OPEN, call -> page.file(call, call.parameter("file")));
-            routes.waiting("/page/vendor/:file", OPEN, call -> page.file(call, "vendor/" + call.parameter("file")));
-            routes.waiting("/favicon.ico", OPEN, call -> page.file(call, "icon-ok.svg"));
+            routes.waiting("/", OPEN, call -> page.servePageFile(call, "index.html"));
+            routes.waiting("/page/:file", OPEN, call -> page.servePageFile(call, call.parameter("file")));
+            routes.waiting(
+                    "/page/vendor/:file", OPEN, call -> page.servePageFile(call, "vendor/" + call.parameter("file")));
+            routes.waiting("/favicon.ico", OPEN, call -> page.servePageFile(call, "icon-ok.svg"));
             // /docs needs its own index page, because relative links resolve differently without the trailing slash.
-            routes.waiting("/docs", OPEN, call -> page.doc(call, "above/index.html"));
-            routes.waiting("/docs/", OPEN, call -> page.doc(call, "index.html"));
-            routes.waiting("/docs/:file", OPEN, call -> page.doc(call, call.parameter("file")));
+            routes.waiting("/docs", OPEN, call -> page.serveManualFile(call, "above/index.html"));
+            routes.waiting("/docs/", OPEN, call -> page.serveManualFile(call, "index.html"));
+            routes.waiting("/docs/:file", OPEN, call -> page.serveManualFile(call, call.parameter("file")));
         }
 
         @Override

@@ -43,16 +43,16 @@ import org.slf4j.LoggerFactory;
  * little cost. Everything else is read only when a client requests a snapshot. Used by one thread, which may block.
  */
 final class LiveView {
-    /** The interval at which {@link #note} must be called. */
-    static final Duration NOTE = Duration.ofMillis(500);
+    /** The interval at which {@link #sample} must be called. */
+    static final Duration SAMPLE_INTERVAL = Duration.ofMillis(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveView.class);
 
     /** How long a follower keeps showing the leader's last snapshot while the leader does not respond. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final long LEADER_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
 
     /** Topics of events that each node records locally, and that the leader's snapshot therefore lacks. */
-    private static final Set<Topic> OF_EACH_NODE = Set.of(Topic.GROUP, Topic.CONFIGURATION, Topic.ACCESS);
+    private static final Set<Topic> LOCAL_TOPICS = Set.of(Topic.GROUP, Topic.CONFIGURATION, Topic.ACCESS);
 
     private static final int LEADER_IDS = 3;
 
@@ -74,7 +74,7 @@ final class LiveView {
     private @Nullable Long noLeaderSince;
 
     /** The wall-clock time of each node's last observed response. Updated only while snapshots are requested. */
-    private final Map<String, Long> heardMillis = new HashMap<>();
+    private final Map<String, Long> lastResponseMillis = new HashMap<>();
 
     /**
      * The ids of the last distinct snapshots received from the leader; empty while this node shows its own data.
@@ -83,9 +83,9 @@ final class LiveView {
      */
     private final Deque<String> leaderIds = new ArrayDeque<>();
 
-    private @Nullable String toldLeader;
-    private @Nullable Long toldSince;
-    private long leaderToldNanos;
+    private @Nullable String reportedLeader;
+    private @Nullable Long reportedLeaderSince;
+    private long leaderResponseNanos;
 
     LiveView(NodeParts node, EventBus events) {
         this.node = node;
@@ -99,12 +99,12 @@ final class LiveView {
         return snapshot;
     }
 
-    String questionToLeader() {
+    String leaderRequestPath() {
         return leaderIds.size() == LEADER_IDS ? "/now?after=" + leaderIds.peek() : "/now";
     }
 
     /** Samples the load of each store, the check counters, and the current leader. */
-    void note() {
+    void sample() {
         Moment now = node.moments().now();
         String latest = node.group().status().leader();
         if (latest == null || !latest.equals(leader)) {
@@ -119,8 +119,8 @@ final class LiveView {
         Set<StoreKey> served = new HashSet<>();
         for (LiveStore store : node.stores().all()) {
             served.add(store.key());
-            LoadHistory history = history(store.key(), now);
-            if (!lookAt(store.key(), () -> {
+            LoadHistory history = loadHistoryOf(store.key(), now);
+            if (!runForStore(store.key(), () -> {
                 Verdict.Measured verdict = node.stores().verdict(store, now);
                 boolean hasValue = verdict.decisive().reason().hasValue();
                 float load = hasValue ? (float) verdict.decisive().shownLoad() : Float.NaN;
@@ -140,9 +140,9 @@ final class LiveView {
      * Runs an action for one store, so that a bug that affects only this store does not hide the other stores. If the
      * action throws, logs the exception once and returns false.
      */
-    private boolean lookAt(StoreKey store, Runnable look) {
+    private boolean runForStore(StoreKey store, Runnable action) {
         try {
-            look.run();
+            action.run();
             return true;
         } catch (RuntimeException bug) {
             if (unreadable.add(store + " " + bug.getClass())) {
@@ -152,7 +152,7 @@ final class LiveView {
         }
     }
 
-    private LoadHistory history(StoreKey store, Moment now) {
+    private LoadHistory loadHistoryOf(StoreKey store, Moment now) {
         return loads.computeIfAbsent(store, key -> new LoadHistory(now.epochMillis()));
     }
 
@@ -161,45 +161,45 @@ final class LiveView {
      *
      * @param others the other nodes' replies, which show which nodes are up while there is no leader; otherwise empty
      */
-    void look(List<OtherNodes.PeerReply> others) {
-        begin();
-        lookHere(others, node.group().isLeading());
+    void refreshLocally(List<OtherNodes.PeerReply> others) {
+        beginSnapshot();
+        putLocalState(others, node.group().isLeading());
     }
 
     /**
      * Rebuilds the snapshot from the leader's reply, because only the leader sees the apps' checks and probes the
      * stores continuously. Falls back to local data if the leader does not respond.
      */
-    void lookAtLeader(List<OtherNodes.PeerReply> answers) {
-        begin();
+    void refreshFromLeader(List<OtherNodes.PeerReply> answers) {
+        beginSnapshot();
         long now = node.moments().now().nanos();
         for (OtherNodes.PeerReply answer : answers) {
-            if (answer instanceof OtherNodes.PeerReply.Answered told) {
+            if (answer instanceof OtherNodes.PeerReply.Answered response) {
                 try {
-                    take(Fields.parse(told.body().getBytes()));
-                    leaderToldNanos = now;
+                    applyLeaderResponse(Fields.parse(response.body().getBytes()));
+                    leaderResponseNanos = now;
                 } catch (IOException e) {
-                    LOG.debug("{} was asked for what it sees", told.member().name(), e);
+                    LOG.debug("{} was asked for what it sees", response.member().name(), e);
                     leaderIds.clear();
                 }
             }
         }
-        if (answers.isEmpty() || leaderIds.isEmpty() || now - leaderToldNanos >= PATIENCE_NANOS) {
+        if (answers.isEmpty() || leaderIds.isEmpty() || now - leaderResponseNanos >= LEADER_TIMEOUT_NANOS) {
             boolean refuses = answers.stream()
                     .anyMatch(answer -> answer instanceof OtherNodes.PeerReply.Silent silent && silent.leads());
-            lookHere(List.of(), refuses || node.group().isLeading());
+            putLocalState(List.of(), refuses || node.group().isLeading());
         } else {
-            putHead(toldLeader, toldSince, null);
+            putHead(reportedLeader, reportedLeaderSince, null);
             events.newest().stream()
-                    .filter(entry -> OF_EACH_NODE.contains(entry.topic()))
+                    .filter(entry -> LOCAL_TOPICS.contains(entry.topic()))
                     .forEach(snapshot::add);
         }
     }
 
     /** Starts a new snapshot version with the rules, which every node has locally. */
-    private void begin() {
-        note();
-        checks.read();
+    private void beginSnapshot() {
+        sample();
+        checks.readCounters();
         long now = node.moments().now().epochMillis();
         snapshot.begin(now);
         Rules rules = node.group().rules().activeAt(now);
@@ -224,7 +224,7 @@ final class LiveView {
      * Fills the snapshot from local data. The leader is named only if it has responded or is this node, because
      * otherwise this node cannot answer checks.
      */
-    private void lookHere(List<OtherNodes.PeerReply> others, boolean hasLeader) {
+    private void putLocalState(List<OtherNodes.PeerReply> others, boolean hasLeader) {
         leaderIds.clear();
         putHead(hasLeader ? leader : null, hasLeader ? leadsSince : null, noLeaderSince);
         putNodes(others);
@@ -271,11 +271,11 @@ final class LiveView {
             Long silent = member.sinceAnswer() == null
                     ? null
                     : Long.valueOf(member.sinceAnswer().toSeconds() * 1_000);
-            Long heard = heardMillis.get(name);
+            Long lastResponse = lastResponseMillis.get(name);
             if (Boolean.TRUE.equals(up)) {
-                heardMillis.put(name, now - (silent == null ? 0 : silent));
-            } else if (up != null && silent == null && heard != null) {
-                silent = Math.max(0, now - heard);
+                lastResponseMillis.put(name, now - (silent == null ? 0 : silent));
+            } else if (up != null && silent == null && lastResponse != null) {
+                silent = Math.max(0, now - lastResponse);
             }
             json.openObject()
                     .put("Name", name)
@@ -285,7 +285,7 @@ final class LiveView {
                     .closeObject();
         }
         json.closeArray();
-        heardMillis.keySet().retainAll(names);
+        lastResponseMillis.keySet().retainAll(names);
         snapshot.put("Nodes", json.text(), () -> json);
     }
 
@@ -301,20 +301,20 @@ final class LiveView {
                 waitingChecks.put(key, node.checker().waiting().apps(key));
             }
         }
-        checks.noteWaiting(waitingChecks);
-        Map<StoreKey, List<String>> waiting = checks.waiting(waitingChecks.keySet());
-        Map<StoreKey, Set<String>> denied = checks.denied();
-        Set<String> throttled = throttled();
+        checks.recordWaiting(waitingChecks);
+        Map<StoreKey, List<String>> waiting = checks.appsWaitingByStore(waitingChecks.keySet());
+        Map<StoreKey, Set<String>> denied = checks.appsDeniedByRule();
+        Set<String> throttled = throttledApps();
         Set<String> names = new HashSet<>();
         for (LiveStore live : all) {
             StoreKey store = live.key();
             String shortName = namesakes.getOrDefault(store.name(), 1) == 1 ? store.name() : store.toString();
-            LoadHistory history = history(store, node.moments().now());
-            if (!lookAt(store, () -> {
+            LoadHistory history = loadHistoryOf(store, node.moments().now());
+            if (!runForStore(store, () -> {
                 StoreReport report = node.reports().apply(store);
                 if (report != null) {
                     names.add(store.toString());
-                    StoreLook.put(
+                    StoreRenderer.put(
                             snapshot,
                             report,
                             shortName,
@@ -331,7 +331,7 @@ final class LiveView {
                 names.add(store.toString());
                 Long since = history.sinceMillis(
                         node.stores().refusal(live), node.moments().now());
-                StoreLook.putUnreadable(snapshot, store, shortName, history, since);
+                StoreRenderer.putUnreadable(snapshot, store, shortName, history, since);
             }
         }
         snapshot.stores.retain(names::contains);
@@ -341,7 +341,7 @@ final class LiveView {
      * Returns the case-folded names of the apps with an active throttle rule. An app whose rule has expired no longer
      * counts as throttled.
      */
-    private Set<String> throttled() {
+    private Set<String> throttledApps() {
         return node.group().rules().activeAt(node.moments().now().epochMillis()).throttles().stream()
                 .filter(rule -> rule.ratio() > 0)
                 .map(rule -> AppName.folded(rule.app()))
@@ -394,35 +394,35 @@ final class LiveView {
      * Copies the changes from the leader's {@code /now} response into the snapshot. Stores and apps are copied
      * unmodified.
      */
-    private void take(Fields told) {
-        if (told.has("Node")) {
-            if (!told.text("Node").equals(told.text("Leader"))) {
+    private void applyLeaderResponse(Fields response) {
+        if (response.has("Node")) {
+            if (!response.text("Node").equals(response.text("Leader"))) {
                 leaderIds.clear();
                 return;
             }
-            toldLeader = told.text("Leader");
-            toldSince = (long) told.number("LeadsSince", 0);
+            reportedLeader = response.text("Leader");
+            reportedLeaderSince = (long) response.number("LeadsSince", 0);
         }
-        if (told.has("Nodes")) {
+        if (response.has("Nodes")) {
             long now = node.moments().now().epochMillis();
-            for (Fields each : told.all("Nodes")) {
+            for (Fields each : response.all("Nodes")) {
                 if (each.flag("Up")) {
-                    heardMillis.put(each.text("Name"), now - (long) each.number("AnswerMillis", 0));
+                    lastResponseMillis.put(each.text("Name"), now - (long) each.number("AnswerMillis", 0));
                 }
             }
-            JsonWriter nodes = JsonWriter.object().put("Nodes", told.list("Nodes"));
+            JsonWriter nodes = JsonWriter.object().put("Nodes", response.list("Nodes"));
             snapshot.put("Nodes", nodes.text(), () -> nodes);
         }
-        takeItems(told, "Stores", snapshot.stores);
-        takeItems(told, "Apps", snapshot.apps);
-        for (Fields event : told.all("Events")) {
+        copyItems(response, "Stores", snapshot.stores);
+        copyItems(response, "Apps", snapshot.apps);
+        for (Fields event : response.all("Events")) {
             Entry entry = Entry.of(event);
             // Skip events that this version of freno cannot parse.
             if (entry != null) {
                 snapshot.add(entry);
             }
         }
-        String id = told.text("Id");
+        String id = response.text("Id");
         if (!id.equals(leaderIds.peekLast())) {
             leaderIds.add(id);
         }
@@ -431,14 +431,14 @@ final class LiveView {
         }
     }
 
-    private static void takeItems(Fields told, String list, LiveSnapshot.Parts parts) {
+    private static void copyItems(Fields response, String list, LiveSnapshot.FragmentSet parts) {
         Set<String> names = new HashSet<>();
-        for (Fields item : told.all(list)) {
+        for (Fields item : response.all(list)) {
             String name = item.text("Name");
             names.add(name);
             parts.put(name, item, () -> JsonWriter.of(item).toString().strip());
         }
-        List<String> gone = told.fields("Gone").texts(list);
-        parts.retain(told.has("After") ? name -> !gone.contains(name) : names::contains);
+        List<String> gone = response.fields("Gone").texts(list);
+        parts.retain(response.has("After") ? name -> !gone.contains(name) : names::contains);
     }
 }

@@ -20,7 +20,7 @@ final class LoadHistory {
     private final float[] loads = new float[STEPS];
 
     private long step;
-    private int known;
+    private int completedSteps;
     private float worst = Float.NEGATIVE_INFINITY;
     private long refusesSinceNanos = Refusal.NEVER;
     private long refusesSinceMillis;
@@ -40,7 +40,7 @@ final class LoadHistory {
         for (long missing = Math.min(now - step, STEPS); missing > 0; missing--) {
             System.arraycopy(loads, 1, loads, 0, STEPS - 1);
             loads[STEPS - 1] = worst == Float.NEGATIVE_INFINITY ? Float.NaN : worst;
-            known = Math.min(known + 1, STEPS);
+            completedSteps = Math.min(completedSteps + 1, STEPS);
             worst = Float.NEGATIVE_INFINITY;
         }
         step = now;
@@ -67,12 +67,12 @@ final class LoadHistory {
 
     /** Returns the load of the last completed step, or NaN if there is none. */
     double last() {
-        return known == 0 ? Double.NaN : rounded(loads[STEPS - 1]);
+        return completedSteps == 0 ? Double.NaN : rounded(loads[STEPS - 1]);
     }
 
     void put(JsonWriter json) {
         json.openArray("Past");
-        for (int i = STEPS - known; i < STEPS; i++) {
+        for (int i = STEPS - completedSteps; i < STEPS; i++) {
             json.add(Float.isNaN(loads[i]) ? null : rounded(loads[i]));
         }
         json.closeArray().put("PastTo", step * STEP.toMillis());

@@ -50,7 +50,7 @@ final class PageRoutes {
     private static final int TAG_BYTES = 12;
 
     /** Cached static files by folder and name. A whole folder is loaded at the first request for one of its files. */
-    private final Map<String, Map<String, PageFile>> folders = new ConcurrentHashMap<>();
+    private final Map<String, Map<String, StaticFile>> folders = new ConcurrentHashMap<>();
 
     /**
      * A static file, ready to be sent.
@@ -59,19 +59,19 @@ final class PageRoutes {
      * @param zipped the gzip-compressed content, or null if compression does not make it smaller
      * @param tag a hash of the content, used as the ETag
      */
-    private record PageFile(
+    private record StaticFile(
             String type, Buffer plain, @Nullable Buffer zipped, String tag) {}
 
-    Answer file(Call call, String name) throws Rejected {
+    Answer servePageFile(Call call, String name) throws Rejected {
         return answer(call, PAGE, name);
     }
 
-    Answer doc(Call call, String name) throws Rejected {
+    Answer serveManualFile(Call call, String name) throws Rejected {
         return answer(call, DOCS, name.contains(".") ? name : name + ".html");
     }
 
     private Answer answer(Call call, String folder, String name) throws Rejected {
-        PageFile file = folders.computeIfAbsent(folder, PageRoutes::readAll).get(name);
+        StaticFile file = folders.computeIfAbsent(folder, PageRoutes::readAll).get(name);
         if (file == null) {
             throw Rejected.notFound();
         }
@@ -82,15 +82,15 @@ final class PageRoutes {
      * Sends a static file. Browsers may cache the file but must revalidate it on each use, so they never show old files
      * after an upgrade.
      */
-    private static Answer answer(HttpServerRequest request, PageFile file) {
+    private static Answer answer(HttpServerRequest request, StaticFile file) {
         HttpServerResponse response = request.response()
                 .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache")
                 .putHeader(HttpHeaders.ETAG, "W/\"" + file.tag() + '"')
                 .putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT_ENCODING)
                 .putHeader("Content-Security-Policy", POLICY)
                 .putHeader("X-Content-Type-Options", "nosniff");
-        String known = request.getHeader(HttpHeaders.IF_NONE_MATCH);
-        if (known != null && known.contains(file.tag())) {
+        String clientTags = request.getHeader(HttpHeaders.IF_NONE_MATCH);
+        if (clientTags != null && clientTags.contains(file.tag())) {
             return Answer.empty(HttpResponseStatus.NOT_MODIFIED.code());
         }
         String accepted = request.getHeader(HttpHeaders.ACCEPT_ENCODING);
@@ -104,7 +104,7 @@ final class PageRoutes {
         return new Answer(HttpResponseStatus.OK.code(), file.type(), body);
     }
 
-    private static Map<String, PageFile> readAll(String folder) {
+    private static Map<String, StaticFile> readAll(String folder) {
         try {
             return read(folder);
         } catch (IOException | NoSuchAlgorithmException e) {
@@ -112,19 +112,19 @@ final class PageRoutes {
         }
     }
 
-    private static Map<String, PageFile> read(String folder) throws IOException, NoSuchAlgorithmException {
+    private static Map<String, StaticFile> read(String folder) throws IOException, NoSuchAlgorithmException {
         List<String> names = PAGE_FILES;
         if (folder.equals(DOCS)) {
             // files.txt is absent if freno was built without the manual.
             names = PageRoutes.class.getResource(DOCS + "files.txt") == null
                     ? List.of()
-                    : new String(bytes(DOCS + "files.txt"), StandardCharsets.UTF_8)
+                    : new String(readResource(DOCS + "files.txt"), StandardCharsets.UTF_8)
                             .lines()
                             .toList();
         }
-        Map<String, PageFile> files = new HashMap<>();
+        Map<String, StaticFile> files = new HashMap<>();
         for (String name : names) {
-            byte[] plain = bytes(folder + name);
+            byte[] plain = readResource(folder + name);
             ByteArrayOutputStream zipped = new ByteArrayOutputStream();
             try (GZIPOutputStream gzip = new GZIPOutputStream(zipped)) {
                 gzip.write(plain);
@@ -132,8 +132,8 @@ final class PageRoutes {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(plain);
             files.put(
                     name,
-                    new PageFile(
-                            type(name),
+                    new StaticFile(
+                            contentType(name),
                             Buffer.buffer(plain),
                             zipped.size() < plain.length ? Buffer.buffer(zipped.toByteArray()) : null,
                             HexFormat.of().formatHex(hash, 0, TAG_BYTES)));
@@ -141,7 +141,7 @@ final class PageRoutes {
         return files;
     }
 
-    private static byte[] bytes(String path) throws IOException {
+    private static byte[] readResource(String path) throws IOException {
         try (InputStream file = PageRoutes.class.getResourceAsStream(path)) {
             if (file == null) {
                 throw new IllegalStateException("the program was built without " + path);
@@ -150,7 +150,7 @@ final class PageRoutes {
         }
     }
 
-    private static String type(String name) {
+    private static String contentType(String name) {
         return switch (name.substring(name.lastIndexOf('.') + 1)) {
             case "html" -> "text/html; charset=utf-8";
             case "css" -> "text/css; charset=utf-8";

@@ -47,11 +47,11 @@ final class RecentChecks {
     private static final int KEPT_STEPS = (int) Duration.ofMinutes(5).dividedBy(STEP);
 
     private final Consumer<CheckCountConsumer> checks;
-    private final NavigableMap<String, NavigableMap<StoreKey, Tally>> apps = new TreeMap<>();
+    private final NavigableMap<String, NavigableMap<StoreKey, CheckCounts>> apps = new TreeMap<>();
     private int knownSteps = 1;
 
     /** The check counts of one app on one store, by outcome and by step, newest step first. */
-    private static final class Tally {
+    private static final class CheckCounts {
         private final long[] allowed = new long[STEPS];
         private final long[] byRule = new long[STEPS];
         private final long[] byStore = new long[STEPS];
@@ -82,7 +82,7 @@ final class RecentChecks {
          * Returns the checks per minute that were allowed, refused by a rule, and refused by the store. The minute's
          * total is split like the newest checks, so that a store that starts refusing shows at once.
          */
-        private long[] aMinute(int knownSteps) {
+        private long[] checksPerMinute(int knownSteps) {
             int from = 0;
             while (from < STEPS - WAITS_STEPS && sum(from, from + WAITS_STEPS) == 0) {
                 from++;
@@ -102,13 +102,13 @@ final class RecentChecks {
     }
 
     /** Adds the checks that were counted since the previous call. */
-    void read() {
+    void readCounters() {
         checks.accept(this::add);
     }
 
     private void add(String app, @Nullable StoreKey store, Reason reason, long count) {
         if (store != null && !AppName.isInternal(app)) {
-            Tally tally = of(app, store);
+            CheckCounts tally = countsFor(app, store);
             long[] steps =
                     switch (CheckAnswer.of(reason)) {
                         case ALLOWED -> tally.allowed;
@@ -126,31 +126,31 @@ final class RecentChecks {
         }
     }
 
-    private Tally of(String app, StoreKey store) {
-        return apps.computeIfAbsent(app, name -> new TreeMap<>()).computeIfAbsent(store, key -> new Tally());
+    private CheckCounts countsFor(String app, StoreKey store) {
+        return apps.computeIfAbsent(app, name -> new TreeMap<>()).computeIfAbsent(store, key -> new CheckCounts());
     }
 
     /**
      * Records the checks that are currently waiting. The counters include such a check only when it is answered, which
      * may be a minute later.
      */
-    void noteWaiting(Map<StoreKey, List<Waiting.App>> waiting) {
+    void recordWaiting(Map<StoreKey, List<Waiting.App>> waiting) {
         apps.values().forEach(stores -> stores.values().forEach(tally -> tally.waiting = 0));
         waiting.forEach((store, all) -> all.stream()
                 .filter(app -> !app.name().isEmpty() && !AppName.isInternal(app.name()))
                 .filter(app -> apps.containsKey(app.name()) || apps.size() < CheckCounters.MAX_APPS)
                 .forEach(app -> {
-                    Tally tally = of(app.name(), store);
+                    CheckCounts tally = countsFor(app.name(), store);
                     tally.waiting = app.checks();
                     tally.silentSteps = 0;
                 }));
     }
 
     void endStep() {
-        read();
+        readCounters();
         knownSteps = Math.min(knownSteps + 1, STEPS);
-        for (NavigableMap<StoreKey, Tally> stores : apps.values()) {
-            for (Tally tally : stores.values()) {
+        for (NavigableMap<StoreKey, CheckCounts> stores : apps.values()) {
+            for (CheckCounts tally : stores.values()) {
                 tally.silentSteps++;
                 tally.deniedSteps = Math.min(tally.deniedSteps + 1, HELD_STEPS);
                 tally.refusedSteps = Math.min(tally.refusedSteps + 1, HELD_STEPS);
@@ -168,7 +168,7 @@ final class RecentChecks {
     void put(LiveSnapshot snapshot) {
         apps.forEach((app, stores) -> {
             Map<StoreKey, long[]> now = new TreeMap<>();
-            stores.forEach((store, tally) -> now.put(store, tally.aMinute(knownSteps)));
+            stores.forEach((store, tally) -> now.put(store, tally.checksPerMinute(knownSteps)));
             // Compare rates on a logarithmic scale, so that most changes below 10 % are not sent to clients.
             List<?> look = now.entrySet().stream()
                     .map(each -> List.of(
@@ -193,7 +193,7 @@ final class RecentChecks {
     }
 
     /** Returns, for each store, the apps that a rule refused recently and that have not been allowed since. */
-    Map<StoreKey, Set<String>> denied() {
+    Map<StoreKey, Set<String>> appsDeniedByRule() {
         Map<StoreKey, Set<String>> denied = new HashMap<>();
         apps.forEach((app, stores) -> stores.forEach((store, tally) -> {
             if (tally.deniedSteps < HELD_STEPS) {
@@ -209,7 +209,7 @@ final class RecentChecks {
      * @param refusing the stores that refuse writes now; on these, apps that sleep between two checks also count as
      *     waiting
      */
-    Map<StoreKey, List<String>> waiting(Set<StoreKey> refusing) {
+    Map<StoreKey, List<String>> appsWaitingByStore(Set<StoreKey> refusing) {
         Map<StoreKey, NavigableMap<String, Long>> refused = new HashMap<>();
         apps.forEach((app, stores) -> stores.forEach((store, tally) -> {
             if (tally.refusedLately() > 0 || (tally.refusedSteps < HELD_STEPS && refusing.contains(store))) {

@@ -27,7 +27,7 @@ final class MemcachePublisher implements Feature {
 
     private final MemcacheSettings settings;
     private final Moments moments;
-    private final List<MemcacheServer> servers;
+    private final List<MemcacheWriter> servers;
     private volatile boolean isClosed;
 
     /**
@@ -52,13 +52,13 @@ final class MemcachePublisher implements Feature {
         BooleanSupplier publishes = () -> !isClosed && leading.getAsBoolean();
         this.servers = settings.servers().stream()
                 .distinct()
-                .map(name -> new MemcacheServer(settings, name, stores, checker, connector, publishes, moments))
+                .map(name -> new MemcacheWriter(settings, name, stores, checker, connector, publishes, moments))
                 .toList();
     }
 
     @Override
     public void start() {
-        servers.forEach(MemcacheServer::start);
+        servers.forEach(MemcacheWriter::start);
     }
 
     @Override
@@ -81,8 +81,8 @@ final class MemcachePublisher implements Feature {
     public synchronized void stop() {
         if (!isClosed) {
             isClosed = true;
-            for (MemcacheServer server : servers) {
-                server.worker().execute(server::retreat);
+            for (MemcacheWriter server : servers) {
+                server.worker().execute(server::deleteEntriesAndDisconnect);
                 // Does not wait, so that all servers run their queued deletes in parallel.
                 server.worker().close(Duration.ZERO);
             }
@@ -94,7 +94,7 @@ final class MemcachePublisher implements Feature {
     public void close() {
         stop();
         long deadline = moments.now().nanos() + CLOSE_LIMIT.toNanos();
-        for (MemcacheServer server : servers) {
+        for (MemcacheWriter server : servers) {
             if (!server.worker().close(Duration.ofNanos(deadline - moments.now().nanos()))) {
                 LOG.warn("freno-memcached-{} is still waiting for its server; it ends by itself", server.name());
             }

@@ -37,9 +37,9 @@ class MemcacheSocket implements AutoCloseable {
     /**
      * A memcached set or delete command for one key.
      *
-     * @param value the new value, which expires within {@link Publication#LIFETIME}; null deletes the entry
+     * @param value the new value, which expires within {@link PublishableValue#LIFETIME}; null deletes the entry
      */
-    record Write(String key, @Nullable String value) {}
+    record WriteCommand(String key, @Nullable String value) {}
 
     MemcacheSocket(Socket socket) {
         this.socket = socket;
@@ -76,17 +76,17 @@ class MemcacheSocket implements AutoCloseable {
      * @param batch at least one command
      * @throws IOException if the execution was not confirmed; the connection must then be discarded
      */
-    void execute(List<Write> batch) throws IOException {
+    void execute(List<WriteCommand> batch) throws IOException {
         // memcached executes the commands of a connection in order, so the reply to the last command confirms the whole
         // batch.
         StringBuilder commands = new StringBuilder();
-        for (Write write : batch.subList(0, batch.size() - 1)) {
-            commands.append(command(write, " noreply"));
+        for (WriteCommand write : batch.subList(0, batch.size() - 1)) {
+            commands.append(formatCommand(write, " noreply"));
         }
-        Write last = batch.getLast();
-        commands.append(command(last, ""));
+        WriteCommand last = batch.getLast();
+        commands.append(formatCommand(last, ""));
         socket.getOutputStream().write(commands.toString().getBytes(StandardCharsets.UTF_8));
-        String reply = reply();
+        String reply = readReply();
         boolean isDone =
                 last.value() == null ? reply.equals("DELETED") || reply.equals("NOT_FOUND") : reply.equals("STORED");
         if (!isDone) {
@@ -94,15 +94,15 @@ class MemcacheSocket implements AutoCloseable {
         }
     }
 
-    private static String command(Write write, String noReply) {
+    private static String formatCommand(WriteCommand write, String noReply) {
         String value = write.value();
         return value == null
                 ? "delete " + write.key() + noReply + "\r\n"
-                : "set " + write.key() + " 0 " + Publication.LIFETIME.toSeconds() + " " + value.length() + noReply
+                : "set " + write.key() + " 0 " + PublishableValue.LIFETIME.toSeconds() + " " + value.length() + noReply
                         + "\r\n" + value + "\r\n";
     }
 
-    private String reply() throws IOException {
+    private String readReply() throws IOException {
         StringBuilder line = new StringBuilder();
         InputStream replies = socket.getInputStream();
         try {

@@ -49,7 +49,7 @@ final class LatencyRegistry implements AutoCloseable {
     }
 
     /** Publishes a latency as a histogram with the given upper bucket bounds. */
-    void time(String name, Latency latency, long... limitsMicros) {
+    void registerHistogram(String name, Latency latency, long... limitsMicros) {
         Timer timer = Timer.builder(name)
                 .description(catalog.of(name.replace('.', '_') + "_seconds").help())
                 .serviceLevelObjectives(LongStream.of(limitsMicros)

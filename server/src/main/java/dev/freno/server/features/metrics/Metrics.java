@@ -30,7 +30,7 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * Serves the node's metrics. {@link #samples} collects each value in one place for both {@code /metrics} and
+ * Serves the node's metrics. {@link #collectSamples} collects each value in one place for both {@code /metrics} and
  * {@code /debug/vars}. Only latencies and JVM metrics are kept by Micrometer. Thread-safe.
  */
 final class Metrics implements Feature {
@@ -43,8 +43,8 @@ final class Metrics implements Feature {
 
     private final NodeParts node;
     private final Counters counters;
-    private final boolean ofHosts;
-    private final Consumer<MetricWriter> ofFeatures;
+    private final boolean hasHostSeries;
+    private final Consumer<MetricWriter> featureMetrics;
     private final MetricCatalog catalog;
     private final Moment start;
     private final LatencyRegistry registry;
@@ -54,8 +54,9 @@ final class Metrics implements Feature {
     Metrics(Node node, MetricCatalog catalog) {
         this.node = node.parts();
         this.counters = node.parts().counters();
-        this.ofHosts = node.parts().config().settings(MetricsSettings.class).ofHosts();
-        this.ofFeatures = node.addMetrics();
+        this.hasHostSeries =
+                node.parts().config().settings(MetricsSettings.class).hasHostSeries();
+        this.featureMetrics = node.addMetrics();
         this.catalog = catalog;
         this.start = node.parts().moments().now();
         this.worker = new Worker("freno-metrics", node.parts().moments());
@@ -64,8 +65,9 @@ final class Metrics implements Feature {
                 counters.probes(),
                 registry.meters(),
                 catalog.of("freno_probe_latency_seconds").help());
-        registry.time("freno.check.latency", counters.checkLatency(), LatencyRegistry.CHECK_MICROS);
-        registry.time("freno.group.commit.latency", counters.commitLatency(), LatencyRegistry.COMMIT_MICROS);
+        registry.registerHistogram("freno.check.latency", counters.checkLatency(), LatencyRegistry.CHECK_MICROS);
+        registry.registerHistogram(
+                "freno.group.commit.latency", counters.commitLatency(), LatencyRegistry.COMMIT_MICROS);
     }
 
     @Override
@@ -90,14 +92,14 @@ final class Metrics implements Feature {
     }
 
     private MetricSnapshots snapshots() {
-        return samples(node.moments().now()).snapshots();
+        return collectSamples(node.moments().now()).snapshots();
     }
 
     /** Returns the metrics under their {@code /debug/vars} keys, sorted, without NaN and infinite values. */
     SortedMap<String, Number> vars() {
         Moment now = node.moments().now();
         double uptime = (now.nanos() - start.nanos()) / NANOS_PER_SECOND;
-        SortedMap<String, Number> vars = samples(now).vars();
+        SortedMap<String, Number> vars = collectSamples(now).vars();
         counters.checks().addTo(vars);
         probes.addTo(vars, uptime);
         node.group().rules().activeAt(now.epochMillis()).throttles().stream()
@@ -114,16 +116,16 @@ final class Metrics implements Feature {
     }
 
     /** Collects the current value of every freno metric except the latencies. */
-    private Samples samples(Moment now) {
-        Samples samples = new Samples(catalog);
+    private MetricSamples collectSamples(Moment now) {
+        MetricSamples samples = new MetricSamples(catalog);
         counters.addTo(samples);
         samples.add("freno_checks_waiting", node.checker().waiting().count());
-        ofFeatures.accept(samples);
+        featureMetrics.accept(samples);
         counters.health()
                 .lastHealthy()
                 .forEach((store, last) -> samples.add(
                         "freno_store_seconds_since_healthy", HealthMonitor.secondsSince(last, now), store.toString()));
-        StoreSamples.add(samples, node.stores(), node.reports(), ofHosts, now);
+        StoreSamples.add(samples, node.stores(), node.reports(), hasHostSeries, now);
         addGroup(samples);
         addRules(samples, node.group().rules().activeAt(now.epochMillis()));
         Properties build = BuildProperties.read();
@@ -158,21 +160,25 @@ final class Metrics implements Feature {
         metrics.add("freno_skipped_hosts", rules.skippedHosts().size());
         for (Throttle rule : AppRule.byName(throttles.subList(0, Math.min(MAX_RULES, throttles.size())))) {
             long setMillis = rule.origin().atMillis();
-            metrics.add("freno_throttle_ratio", rule.ratio(), rule.app(), store(rule));
-            metrics.add("freno_throttle_set_timestamp_seconds", setMillis / MILLIS_PER_SECOND, rule.app(), store(rule));
-            metrics.add("freno_throttle_end_timestamp_seconds", end(rule), rule.app(), store(rule));
+            metrics.add("freno_throttle_ratio", rule.ratio(), rule.app(), storeLabel(rule));
+            metrics.add(
+                    "freno_throttle_set_timestamp_seconds",
+                    setMillis / MILLIS_PER_SECOND,
+                    rule.app(),
+                    storeLabel(rule));
+            metrics.add("freno_throttle_end_timestamp_seconds", expirySeconds(rule), rule.app(), storeLabel(rule));
         }
         for (Exemption rule : exemptions.subList(0, Math.min(MAX_RULES, exemptions.size()))) {
-            metrics.add("freno_exemption_end_timestamp_seconds", end(rule), rule.app(), store(rule));
+            metrics.add("freno_exemption_end_timestamp_seconds", expirySeconds(rule), rule.app(), storeLabel(rule));
         }
     }
 
-    private static String store(AppRule rule) {
+    private static String storeLabel(AppRule rule) {
         String store = rule.store();
         return store == null ? "" : store;
     }
 
-    private static double end(Rule rule) {
+    private static double expirySeconds(Rule rule) {
         return rule.expiry().isPermanent()
                 ? Double.POSITIVE_INFINITY
                 : rule.expiry().epochMillis() / MILLIS_PER_SECOND;

@@ -30,13 +30,13 @@ final class ProbeLatency {
     private final Timer latency;
     private final LongAccumulator least = new LongAccumulator(Math::min, Long.MAX_VALUE);
     private final DoubleAdder squares = new DoubleAdder();
-    private volatile @Nullable Rates rates;
+    private volatile @Nullable ProbeRates rates;
     private long lastCount;
 
     /** Probes per second as exponential moving averages over one, five and fifteen minutes, like Unix load averages. */
-    private record Rates(double one, double five, double fifteen) {
-        Rates then(double latest) {
-            return new Rates(decay(one, latest, 1), decay(five, latest, 5), decay(fifteen, latest, 15));
+    private record ProbeRates(double one, double five, double fifteen) {
+        ProbeRates update(double latest) {
+            return new ProbeRates(decay(one, latest, 1), decay(five, latest, 5), decay(fifteen, latest, 15));
         }
 
         private static double decay(double before, double latest, int minutes) {
@@ -65,8 +65,8 @@ final class ProbeLatency {
         long count = probes.successes();
         double latest = (count - lastCount) / (double) TICK.toSeconds();
         lastCount = count;
-        Rates before = rates;
-        rates = before == null ? new Rates(latest, latest, latest) : before.then(latest);
+        ProbeRates before = rates;
+        rates = before == null ? new ProbeRates(latest, latest, latest) : before.update(latest);
     }
 
     /** Adds the {@code probes.latency.*} keys of {@code /debug/vars}, with times in nanoseconds. */
@@ -75,8 +75,8 @@ final class ProbeLatency {
         long count = snapshot.count();
         double mean = snapshot.mean(TimeUnit.NANOSECONDS);
         double variance = count == 0 ? 0 : Math.max(0, squares.sum() / count - mean * mean);
-        Rates known = rates;
-        Rates perSecond = known == null ? new Rates(0, 0, 0) : known;
+        ProbeRates current = rates;
+        ProbeRates perSecond = current == null ? new ProbeRates(0, 0, 0) : current;
         vars.put("probes.latency.count", count);
         vars.put("probes.latency.min", count == 0 ? 0 : least.get());
         vars.put("probes.latency.max", snapshot.max(TimeUnit.NANOSECONDS));

@@ -6,7 +6,7 @@ import dev.freno.core.time.Moment;
 import dev.freno.core.time.Moments;
 import dev.freno.server.config.AccessLevel;
 import dev.freno.server.config.GroupSecret;
-import dev.freno.server.features.sharedomain.SharedHealth.Objection;
+import dev.freno.server.features.sharedomain.SharedHealth.UnhealthyReport;
 import dev.freno.server.group.DomainServices;
 import dev.freno.server.group.GroupStatus;
 import dev.freno.server.group.NodeProofs;
@@ -52,7 +52,7 @@ final class SharePoller implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharePoller.class);
 
     /** Interval at which a follower tests whether it has become the leader. */
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration LEADERSHIP_POLL = Duration.ofMillis(100);
 
     private static final String TARGET = "/metrics-health";
     private static final int HTTP_PORT = 80;
@@ -61,7 +61,7 @@ final class SharePoller implements AutoCloseable {
 
     private final Supplier<GroupStatus> group;
     private final boolean tls;
-    private final Asker asker;
+    private final ReportFetcher reportFetcher;
     private final SharedHealth health;
     private final Moments moments;
     private final Worker thread;
@@ -78,9 +78,9 @@ final class SharePoller implements AutoCloseable {
 
     /** Fetches the health report of another domain's leader. */
     @FunctionalInterface
-    interface Asker {
+    interface ReportFetcher {
         /** Starts the request without blocking. The result completes on any thread within {@link #DEADLINE}. */
-        CompletionStage<Page> ask(InstanceKey peer, boolean tls);
+        CompletionStage<Page> fetchReport(InstanceKey peer, boolean tls);
     }
 
     private static final class Peer {
@@ -94,10 +94,15 @@ final class SharePoller implements AutoCloseable {
         }
     }
 
-    SharePoller(Supplier<GroupStatus> group, boolean tls, Asker asker, SharedHealth health, Moments moments) {
+    SharePoller(
+            Supplier<GroupStatus> group,
+            boolean tls,
+            ReportFetcher reportFetcher,
+            SharedHealth health,
+            Moments moments) {
         this.group = group;
         this.tls = tls;
-        this.asker = asker;
+        this.reportFetcher = reportFetcher;
         this.health = health;
         this.moments = moments;
         this.thread = new Worker("freno-share-domain", moments);
@@ -117,15 +122,15 @@ final class SharePoller implements AutoCloseable {
             SharedHealth health,
             Moments moments) {
         NodeProofs proofs = secrets.isEmpty() ? null : new NodeProofs(secrets);
-        Asker asker = (peer, byTls) -> {
+        ReportFetcher reportFetcher = (peer, byTls) -> {
             Map<String, String> headers =
-                    proofs == null ? Map.of() : proof(proofs, group.get().serviceId(), peer, moments.now());
+                    proofs == null ? Map.of() : signRequest(proofs, group.get().serviceId(), peer, moments.now());
             URI url = URI.create((byTls ? "https://" : "http://") + peer + TARGET);
             return fetcher.get(url, headers, DEADLINE, PeerHealth.MAX_BODY_BYTES)
                     .toCompletionStage();
         };
-        SharePoller poller = new SharePoller(group, tls, asker, health, moments);
-        poller.thread.repeat(() -> group.get().leading() ? INTERVAL : LOOK, poller::round);
+        SharePoller poller = new SharePoller(group, tls, reportFetcher, health, moments);
+        poller.thread.repeat(() -> group.get().leading() ? INTERVAL : LEADERSHIP_POLL, poller::pollPeers);
         return poller;
     }
 
@@ -133,7 +138,7 @@ final class SharePoller implements AutoCloseable {
      * Returns headers that sign a request with the group secret, so that a peer that requires a login accepts the
      * request.
      */
-    private static Map<String, String> proof(NodeProofs proofs, String self, InstanceKey peer, Moment now) {
+    private static Map<String, String> signRequest(NodeProofs proofs, String self, InstanceKey peer, Moment now) {
         String caller = AccessLevel.ASK.name();
         NodeProofs.Request request = new NodeProofs.Request(peer.toString(), self, "", caller, "GET", TARGET);
         return Map.of(
@@ -143,28 +148,28 @@ final class SharePoller implements AutoCloseable {
     }
 
     /** Runs one polling round: if this node is the leader, fetches and records the health reports of all peers. */
-    void round() {
-        int untold = budget.tick(moments.now().nanos());
-        if (untold > 0) {
-            LOG.warn("share domain: {} more changes", untold);
+    void pollPeers() {
+        int unlogged = budget.tick(moments.now().nanos());
+        if (unlogged > 0) {
+            LOG.warn("share domain: {} more changes", unlogged);
         }
         GroupStatus status = group.get();
         DomainServices services = status.services();
         if (status.leading() && services != null) {
-            List<String> leaders = others(services.leadersByDomain().values(), status.serviceId());
+            List<String> leaders = selectPeers(services.leadersByDomain().values(), status.serviceId());
             peers.keySet().retainAll(leaders);
-            Map<Peer, CompletableFuture<Page>> asked = new LinkedHashMap<>();
+            Map<Peer, CompletableFuture<Page>> pending = new LinkedHashMap<>();
             for (String leader : leaders) {
                 Peer peer = peers.computeIfAbsent(leader, name -> new Peer(name, tls));
-                asked.put(peer, ask(peer));
+                pending.put(peer, fetchReport(peer));
             }
-            asked.forEach(this::hear);
+            pending.forEach(this::awaitReport);
         }
-        health.forget(moments.now().nanos());
-        tellUnhealthy(health.unhealthy());
+        health.dropExpiredReports(moments.now().nanos());
+        logHealthChanges(health.unhealthy());
     }
 
-    private void tellUnhealthy(Map<StoreKey, Objection> latest) {
+    private void logHealthChanges(Map<StoreKey, UnhealthyReport> latest) {
         latest.forEach((store, objection) -> {
             if (!unhealthy.contains(store) && budget.tryTake()) {
                 LOG.warn(
@@ -181,7 +186,7 @@ final class SharePoller implements AutoCloseable {
         unhealthy = latest.keySet();
     }
 
-    private List<String> others(Collection<String> leaders, String own) {
+    private List<String> selectPeers(Collection<String> leaders, String own) {
         List<String> others = leaders.stream()
                 .filter(leader -> !leader.equals(own))
                 .distinct()
@@ -201,30 +206,34 @@ final class SharePoller implements AutoCloseable {
      * Requests a peer's report. The address comes from the backend's table and may be malformed, which counts as a
      * failed request.
      */
-    private CompletableFuture<Page> ask(Peer peer) {
+    private CompletableFuture<Page> fetchReport(Peer peer) {
         try {
-            return asker.ask(InstanceKey.parse(peer.name, HTTP_PORT), peer.tls).toCompletableFuture();
+            return reportFetcher
+                    .fetchReport(InstanceKey.parse(peer.name, HTTP_PORT), peer.tls)
+                    .toCompletableFuture();
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(new FetchException(String.valueOf(e.getMessage())));
         }
     }
 
     /** Waits for a peer's response, and records its health report or logs the failure. */
-    private void hear(Peer peer, CompletableFuture<Page> asked) {
+    private void awaitReport(Peer peer, CompletableFuture<Page> pending) {
         try {
             health.accept(
-                    peer.name, read(HttpFetcher.await(asked)), moments.now().nanos());
+                    peer.name,
+                    parseReport(HttpFetcher.await(pending)),
+                    moments.now().nanos());
             if (peer.outage.ends() && budget.tryTake()) {
                 LOG.info("share domain: {} gives its report again", oneLine(peer.name));
             }
         } catch (FetchException | RuntimeException e) {
             if (!isClosed) {
-                fails(peer, String.valueOf(e.getMessage()));
+                handleFailure(peer, String.valueOf(e.getMessage()));
             }
         }
     }
 
-    private static PeerHealth read(Page page) throws FetchException {
+    private static PeerHealth parseReport(Page page) throws FetchException {
         if (page.status() == LOGIN_NEEDED) {
             throw new FetchException(
                     "it answers nobody without a login: it needs this node's GroupSecret, or \"Anonymous\":"
@@ -240,7 +249,7 @@ final class SharePoller implements AutoCloseable {
      * Handles a failed poll. Domains may enable TLS at different times, so a peer that keeps failing is tried with HTTP
      * and HTTPS in turn.
      */
-    private void fails(Peer peer, String why) {
+    private void handleFailure(Peer peer, String why) {
         if (!peer.outage.begins()) {
             peer.tls = !peer.tls;
         } else if (budget.tryTake()) {
@@ -248,7 +257,7 @@ final class SharePoller implements AutoCloseable {
                     "share domain: {} gives no report: {}. Its last one counts for {} s; then it stops nobody",
                     oneLine(peer.name),
                     why,
-                    SharedHealth.KEPT.toSeconds());
+                    SharedHealth.REPORT_LIFETIME.toSeconds());
         }
     }
 

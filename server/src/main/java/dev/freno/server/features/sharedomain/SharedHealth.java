@@ -11,23 +11,23 @@ import java.util.function.Predicate;
  * The health of this node's stores as reported by the other leaders of the share domain. A store is unhealthy while any
  * peer's latest report shows that the store has not been healthy for {@link #UNHEALTHY_SECONDS} or more.
  *
- * <p>A report stays valid for {@link #KEPT} or until the peer's next report, and its times are not extrapolated. So an
- * unreachable peer keeps a store unhealthy for at most {@link #KEPT}, and never makes a store unhealthy: a domain that
- * is down must not block the other domains.
+ * <p>A report stays valid for {@link #REPORT_LIFETIME} or until the peer's next report, and its times are not
+ * extrapolated. So an unreachable peer keeps a store unhealthy for at most {@link #REPORT_LIFETIME}, and never makes a
+ * store unhealthy: a domain that is down must not block the other domains.
  *
  * <p>Updated by one thread. {@link #isHealthy} may be called on any thread, and costs one volatile read and a hash
  * lookup. It tests expiry against the given time, so reports expire even if the updating thread stalls.
  */
 final class SharedHealth implements Stores.SharedHealth {
     /** How long a peer's health report stays valid. */
-    static final Duration KEPT = Duration.ofSeconds(5);
+    static final Duration REPORT_LIFETIME = Duration.ofSeconds(5);
 
     /** A store counts as unhealthy if a peer reports at least this many seconds since the store was last healthy. */
     static final long UNHEALTHY_SECONDS = 1;
 
     private final Predicate<StoreKey> stores;
-    private final Map<String, Report> reports = new HashMap<>();
-    private volatile Map<StoreKey, Objection> objections = Map.of();
+    private final Map<String, PeerReport> reports = new HashMap<>();
+    private volatile Map<StoreKey, UnhealthyReport> objections = Map.of();
 
     /**
      * A peer's report that a store is unhealthy.
@@ -36,14 +36,14 @@ final class SharedHealth implements Stores.SharedHealth {
      * @param seconds the unhealthy time that the peer reported
      * @param untilNanos when the report expires unless it is renewed
      */
-    record Objection(String peer, long seconds, long untilNanos) {
-        Objection with(Objection other) {
-            Objection longer = other.seconds > seconds ? other : this;
-            return new Objection(longer.peer, longer.seconds, Math.max(untilNanos, other.untilNanos));
+    record UnhealthyReport(String peer, long seconds, long untilNanos) {
+        UnhealthyReport merge(UnhealthyReport other) {
+            UnhealthyReport longer = other.seconds > seconds ? other : this;
+            return new UnhealthyReport(longer.peer, longer.seconds, Math.max(untilNanos, other.untilNanos));
         }
     }
 
-    private record Report(Map<StoreKey, Objection> objections, long untilNanos) {}
+    private record PeerReport(Map<StoreKey, UnhealthyReport> objections, long untilNanos) {}
 
     /** Starts without any peer reports. Reports about stores that fail the predicate are ignored. */
     SharedHealth(Predicate<StoreKey> stores) {
@@ -53,35 +53,35 @@ final class SharedHealth implements Stores.SharedHealth {
     /** Returns true unless an unexpired report from another leader marks the store as unhealthy. */
     @Override
     public boolean isHealthy(StoreKey store, long nowNanos) {
-        Objection objection = objections.get(store);
+        UnhealthyReport objection = objections.get(store);
         return objection == null || nowNanos >= objection.untilNanos;
     }
 
-    /** Returns the stores that are unhealthy as of the latest {@link #accept} or {@link #forget}. */
-    Map<StoreKey, Objection> unhealthy() {
+    /** Returns the stores that are unhealthy as of the latest {@link #accept} or {@link #dropExpiredReports}. */
+    Map<StoreKey, UnhealthyReport> unhealthy() {
         return objections;
     }
 
     /** Records a peer's health report, replacing the peer's previous report. */
-    void accept(String peer, PeerHealth said, long nowNanos) {
-        long until = nowNanos + KEPT.toNanos();
-        Map<StoreKey, Objection> against = new HashMap<>();
-        said.seconds().forEach((store, seconds) -> {
+    void accept(String peer, PeerHealth peerHealth, long nowNanos) {
+        long until = nowNanos + REPORT_LIFETIME.toNanos();
+        Map<StoreKey, UnhealthyReport> against = new HashMap<>();
+        peerHealth.seconds().forEach((store, seconds) -> {
             if (seconds >= UNHEALTHY_SECONDS && stores.test(store)) {
-                against.put(store, new Objection(peer, seconds, until));
+                against.put(store, new UnhealthyReport(peer, seconds, until));
             }
         });
-        reports.put(peer, new Report(against, until));
-        forget(nowNanos);
+        reports.put(peer, new PeerReport(against, until));
+        dropExpiredReports(nowNanos);
     }
 
     /** Drops expired peer reports, and recomputes the set of unhealthy stores. */
-    void forget(long nowNanos) {
+    void dropExpiredReports(long nowNanos) {
         reports.values().removeIf(report -> nowNanos >= report.untilNanos);
-        Map<StoreKey, Objection> all = new HashMap<>();
+        Map<StoreKey, UnhealthyReport> all = new HashMap<>();
         reports.values()
-                .forEach(report ->
-                        report.objections.forEach((store, objection) -> all.merge(store, objection, Objection::with)));
+                .forEach(report -> report.objections.forEach(
+                        (store, objection) -> all.merge(store, objection, UnhealthyReport::merge)));
         objections = Map.copyOf(all);
     }
 }

@@ -1,7 +1,7 @@
 package dev.freno.server.features.webhooks;
 
 import dev.freno.server.config.PlainText;
-import dev.freno.server.features.webhooks.Outbox.Line;
+import dev.freno.server.features.webhooks.WebhookOutbox.QueuedEvent;
 import dev.freno.server.net.JsonWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,18 +22,18 @@ final class ChatMessage {
     private static final int MAX_SENTENCE = 1_200;
 
     /** A zero-width space, which invisibly breaks up mentions and URLs so that chats do not interpret them. */
-    private static final String NO_BLANK = "\u200b";
+    private static final String ZERO_WIDTH_SPACE = "\u200b";
 
     private static final Pattern WWW = Pattern.compile("(?i)\\bwww(?=\\.)");
 
     private ChatMessage() {}
 
     /** @param leftOut number of events that were dropped before the ones in this message */
-    static String of(List<Line> lines, long leftOut) {
+    static String of(List<QueuedEvent> lines, long leftOut) {
         List<String> sentences = new ArrayList<>();
         int length = 0;
-        for (Line line : lines) {
-            String sentence = forChat(line.text());
+        for (QueuedEvent line : lines) {
+            String sentence = escapeForChat(line.text());
             length += sentence.length() + 1;
             if (sentences.size() == MAX_SENTENCES || length > MAX_TEXT) {
                 break;
@@ -55,7 +55,7 @@ final class ChatMessage {
      * Escapes a sentence for chats, so that user-supplied text such as a rule's reason cannot mention people, disguise
      * a link or add formatting. Special characters are replaced by look-alikes, or separated by a zero-width space.
      */
-    private static String forChat(String sentence) {
+    private static String escapeForChat(String sentence) {
         String text = PlainText.line(sentence);
         StringBuilder shown = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {
@@ -64,22 +64,22 @@ final class ChatMessage {
                         case '&' -> "&amp;";
                         case '<' -> "&lt;";
                         case '>' -> "&gt;";
-                        case '@' -> "@" + NO_BLANK;
+                        case '@' -> "@" + ZERO_WIDTH_SPACE;
                         case '*' -> "\u2217";
                         case '~' -> "\u223c";
                         case '`' -> "\u02cb";
                         case '|' -> "\u2223";
                         case '_' -> isWithinWord(text, i) ? "_" : "\u02cd";
                         case '(' -> i > 0 && text.charAt(i - 1) == ']' ? " (" : "(";
-                        case '/' -> i > 0 && text.charAt(i - 1) == ':' ? NO_BLANK + "/" : "/";
-                        case '#', '-', '+' -> (i == 0 ? NO_BLANK : "") + text.charAt(i);
+                        case '/' -> i > 0 && text.charAt(i - 1) == ':' ? ZERO_WIDTH_SPACE + "/" : "/";
+                        case '#', '-', '+' -> (i == 0 ? ZERO_WIDTH_SPACE : "") + text.charAt(i);
                         default -> text.substring(i, i + 1);
                     });
             if (shown.length() > MAX_SENTENCE && !Character.isHighSurrogate(text.charAt(i))) {
                 return shown.append('…').toString();
             }
         }
-        return WWW.matcher(shown).replaceAll("$0" + NO_BLANK);
+        return WWW.matcher(shown).replaceAll("$0" + ZERO_WIDTH_SPACE);
     }
 
     private static boolean isWithinWord(String text, int at) {

@@ -7,7 +7,7 @@ import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.Event.Topic;
 import dev.freno.server.events.EventText;
-import dev.freno.server.features.webhooks.Webhooks.Leader;
+import dev.freno.server.features.webhooks.Webhooks.LeaderLocation;
 import dev.freno.server.net.Worker;
 import dev.freno.server.stores.report.StoreReport;
 import java.time.Duration;
@@ -31,11 +31,11 @@ final class Webhook implements AutoCloseable {
      * After a reload, a changed store's host discovery can report a failure before the reload event arrives. A failure
      * this recent is therefore kept.
      */
-    private static final Duration JUST_SEEN = Duration.ofSeconds(1);
+    private static final Duration RELOAD_GRACE = Duration.ofSeconds(1);
 
-    private final Webhooks.Parts parts;
+    private final Webhooks.SharedContext context;
     private final Worker worker;
-    private final Outbox outbox;
+    private final WebhookOutbox outbox;
 
     /** The ongoing problems, keyed by the failing store, host, host discovery or group member. */
     private final Map<Object, Problem> problems = new LinkedHashMap<>();
@@ -60,12 +60,12 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    Webhook(WebhookSettings settings, Webhooks.Parts parts) {
+    Webhook(WebhookSettings settings, Webhooks.SharedContext context) {
         this.settings = settings;
-        this.parts = parts;
-        this.worker = new Worker("freno-webhook-" + settings.name(), parts.moments());
-        this.outbox = new Outbox(settings, worker, parts);
-        worker.repeatAfter(parts.pace().look(), this::look);
+        this.context = context;
+        this.worker = new Worker("freno-webhook-" + settings.name(), context.moments());
+        this.outbox = new WebhookOutbox(settings, worker, context);
+        worker.repeatAfter(context.timing().checkInterval(), this::reportDueProblems);
     }
 
     /** Applies the webhook's settings after a configuration reload. */
@@ -78,61 +78,64 @@ final class Webhook implements AutoCloseable {
 
     void publish(Event event, Entry entry) {
         boolean removes = event instanceof Event.ConfigurationReloaded || event instanceof Event.LeadershipChanged;
-        if ((wants(event) || removes) && worker.waiting() < MAX_EVENTS) {
-            Moment now = parts.moments().now();
+        if ((isSubscribedTo(event) || removes) && worker.waiting() < MAX_EVENTS) {
+            Moment now = context.moments().now();
             worker.execute(() -> accept(event, entry, now));
         }
     }
 
-    private boolean wants(Event event) {
-        return wants(event.topic());
+    private boolean isSubscribedTo(Event event) {
+        return isSubscribedTo(event.topic());
     }
 
-    private boolean wants(Topic topic) {
+    private boolean isSubscribedTo(Topic topic) {
         return settings.topics().contains(topic.name().toLowerCase(Locale.ROOT));
     }
 
     private void accept(Event event, Entry entry, Moment at) {
         switch (event) {
-            case Event.StoreRefuses it -> begin(it.store(), event, entry, at);
-            case Event.StoreTakes it -> {
+            case Event.StoreRefuses details -> beginProblem(details.store(), event, entry, at);
+            case Event.StoreTakes details -> {
                 problems.values()
                         .removeIf(problem -> problem.event instanceof Event.SilentWriter writer
-                                && writer.store().equals(it.store()));
+                                && writer.store().equals(details.store()));
                 // Report the end of a long refusal even without a record of its start, which a previous leader may have
                 // reported.
-                end(it.store(), event, entry, it.refusedFor().compareTo(settings.after()) >= 0);
+                endProblem(details.store(), event, entry, details.refusedFor().compareTo(settings.after()) >= 0);
             }
-            case Event.SilentWriter it -> {
+            case Event.SilentWriter details -> {
                 // An account that writes without checking is reported once, together with the store's refusal or after
                 // it.
-                Problem refusal = problems.get(it.store());
+                Problem refusal = problems.get(details.store());
                 Moment since = refusal == null ? at : refusal.since;
-                problems.putIfAbsent(List.of(it.store(), "writer", it.account()), new Problem(event, entry, since));
+                problems.putIfAbsent(
+                        List.of(details.store(), "writer", details.account()), new Problem(event, entry, since));
             }
-            case Event.HostFails it -> begin(List.of(it.store(), it.host(), it.metric()), event, entry, at);
-            case Event.HostIsBack it -> end(List.of(it.store(), it.host(), it.metric()), event, entry, false);
-            case Event.HostSourceFails it -> begin(List.of(it.store()), event, entry, at);
-            case Event.HostSourceIsBack it -> end(List.of(it.store()), event, entry, false);
-            case Event.MemberAnswers it -> {
-                if (it.answers()) {
-                    end(it.member(), event, entry, false);
+            case Event.HostFails details ->
+                beginProblem(List.of(details.store(), details.host(), details.metric()), event, entry, at);
+            case Event.HostIsBack details ->
+                endProblem(List.of(details.store(), details.host(), details.metric()), event, entry, false);
+            case Event.HostSourceFails details -> beginProblem(List.of(details.store()), event, entry, at);
+            case Event.HostSourceIsBack details -> endProblem(List.of(details.store()), event, entry, false);
+            case Event.MemberAnswers details -> {
+                if (details.answers()) {
+                    endProblem(details.member(), event, entry, false);
                 } else {
-                    begin(it.member(), event, entry, at);
+                    beginProblem(details.member(), event, entry, at);
                 }
             }
-            case Event.MembersChanged it -> {
-                it.removed().forEach(problems::remove);
+            case Event.MembersChanged details -> {
+                details.removed().forEach(problems::remove);
                 report(event, entry);
             }
-            case Event.ConfigurationReloaded it -> {
+            case Event.ConfigurationReloaded details -> {
                 // Keep the problems of a changed store and its hosts, which continue without a new event. Only host
                 // discovery publishes its failure again.
                 problems.values()
-                        .removeIf(problem -> isAmong(it.removed(), problem)
+                        .removeIf(problem -> concernsAnyOf(details.removed(), problem)
                                 || (problem.event instanceof Event.HostSourceFails
-                                        && isAmong(it.changed(), problem)
-                                        && at.nanos() - problem.lastSeen.nanos() >= JUST_SEEN.toNanos()));
+                                        && concernsAnyOf(details.changed(), problem)
+                                        && at.nanos() - problem.lastSeen.nanos() >= RELOAD_GRACE.toNanos()));
                 report(event, entry);
             }
             // Only the leader monitors stores and group members, and a new leader publishes their failures again. Hosts
@@ -147,20 +150,20 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    private static boolean isAmong(List<StoreKey> stores, Problem problem) {
+    private static boolean concernsAnyOf(List<StoreKey> stores, Problem problem) {
         return problem.event.store() != null && stores.contains(problem.event.store());
     }
 
-    private void begin(Object what, Event event, Entry entry, Moment at) {
-        problems.computeIfAbsent(what, _ -> new Problem(event, entry, at)).lastSeen = at;
+    private void beginProblem(Object problemKey, Event event, Entry entry, Moment at) {
+        problems.computeIfAbsent(problemKey, _ -> new Problem(event, entry, at)).lastSeen = at;
         if (settings.after().isZero()) {
-            look();
+            reportDueProblems();
         }
     }
 
     /** @param wasLong whether the event itself shows that the problem lasted long enough to be reported */
-    private void end(Object what, Event event, Entry entry, boolean wasLong) {
-        Problem problem = problems.remove(what);
+    private void endProblem(Object problemKey, Event event, Entry entry, boolean wasLong) {
+        Problem problem = problems.remove(problemKey);
         if (wasLong || (problem != null && problem.isDue)) {
             report(event, entry);
         }
@@ -170,16 +173,16 @@ final class Webhook implements AutoCloseable {
      * Reports the problems that have now lasted for {@code AfterSeconds}. While the group has no leader, the reports
      * are postponed.
      */
-    private void look() {
-        Moment now = parts.moments().now();
-        Leader leader = parts.leader().get();
-        lookForLeader(leader, now);
-        followStores(now);
-        for (Problem problem : leader == Leader.NOBODY ? List.<Problem>of() : List.copyOf(problems.values())) {
+    private void reportDueProblems() {
+        Moment now = context.moments().now();
+        LeaderLocation leader = context.leader().get();
+        reportLeaderLoss(leader, now);
+        reconcileWithStores(now);
+        for (Problem problem : leader == LeaderLocation.NOBODY ? List.<Problem>of() : List.copyOf(problems.values())) {
             Duration lasted = Duration.ofNanos(now.nanos() - problem.since.nanos());
             if (!problem.isDue && lasted.compareTo(settings.after()) >= 0) {
                 problem.isDue = true;
-                if (leader == Leader.HERE && wants(problem.event)) {
+                if (leader == LeaderLocation.HERE && isSubscribedTo(problem.event)) {
                     outbox.add(
                             problem.entry,
                             settings.after().isZero() || problem.event instanceof Event.SilentWriter
@@ -194,39 +197,39 @@ final class Webhook implements AutoCloseable {
      * Handles problems that can end without an event: a dormant store may have recovered, and a host or metric may have
      * been removed.
      */
-    private void followStores(Moment now) {
+    private void reconcileWithStores(Moment now) {
         Map<StoreKey, StoreReport> reports = new HashMap<>();
-        problems.forEach((what, problem) -> {
+        problems.forEach((problemKey, problem) -> {
             StoreKey store = problem.event.store();
-            StoreReport report = store == null ? null : reports.computeIfAbsent(store, parts.reports());
+            StoreReport report = store == null ? null : reports.computeIfAbsent(store, context.reports());
             if (report == null) {
                 return; // the problem concerns the group, or a store that is not served yet
             }
-            boolean isGone = problem.event instanceof Event.HostFails it && !fails(it, report);
+            boolean isGone = problem.event instanceof Event.HostFails details && !isStillFailing(details, report);
             if (isGone || (problem.event instanceof Event.StoreEvent && report.dormant())) {
                 problem.since = now;
             }
             if (isGone) {
                 // Remove the problem later, because the host's recovery event may still be in the queue.
-                worker.execute(() -> problems.remove(what, problem));
+                worker.execute(() -> problems.remove(problemKey, problem));
             }
         });
     }
 
-    private static boolean fails(Event.HostFails it, StoreReport report) {
+    private static boolean isStillFailing(Event.HostFails details, StoreReport report) {
         return report.state().spec().metrics().stream()
-                .anyMatch(metric ->
-                        metric.name().equals(it.metric()) && report.failsSinceNanos(metric, it.host()) != null);
+                .anyMatch(metric -> metric.name().equals(details.metric())
+                        && report.failsSinceNanos(metric, details.host()) != null);
     }
 
     /**
      * Reports that this node sees no leader, or sees one again. Every node reports this itself, because it cannot find
      * out whether the other nodes have a leader.
      */
-    private void lookForLeader(Leader leader, Moment now) {
-        if (leader != Leader.NOBODY) {
+    private void reportLeaderLoss(LeaderLocation leader, Moment now) {
+        if (leader != LeaderLocation.NOBODY) {
             if (isLackOfLeaderReported) {
-                reportOfGroup(parts.node() + " sees a leader again.", now);
+                queueGroupMessage(context.node() + " sees a leader again.", now);
             }
             withoutLeaderSince = null;
             isLackOfLeaderReported = false;
@@ -237,11 +240,11 @@ final class Webhook implements AutoCloseable {
         Duration lasted = Duration.ofNanos(now.nanos() - since.nanos());
         // Wait a few seconds even if AfterSeconds is 0, because a normal election takes a second or two.
         boolean isLong = lasted.compareTo(settings.after()) >= 0
-                && lasted.compareTo(parts.pace().collect()) >= 0;
-        if (isLong && !isLackOfLeaderReported && wants(Topic.GROUP)) {
+                && lasted.compareTo(context.timing().collect()) >= 0;
+        if (isLong && !isLackOfLeaderReported && isSubscribedTo(Topic.GROUP)) {
             isLackOfLeaderReported = true;
-            reportOfGroup(
-                    parts.node()
+            queueGroupMessage(
+                    context.node()
                             + " sees no leader, so it allows no writes. If the other nodes see none either, no app may"
                             + " write to any store.",
                     now);
@@ -252,16 +255,16 @@ final class Webhook implements AutoCloseable {
      * Queues a message about the group that has no node event behind it. Its id ends in 0, because real events are
      * numbered from 1.
      */
-    private void reportOfGroup(String text, Moment at) {
+    private void queueGroupMessage(String text, Moment at) {
         String id = Long.toString(at.epochMillis(), Character.MAX_RADIX) + "-0";
-        outbox.add(new Entry(id, at.epochMillis(), Event.Kind.GROUP, Topic.GROUP, text, parts.node()), "");
+        outbox.add(new Entry(id, at.epochMillis(), Event.Kind.GROUP, Topic.GROUP, text, context.node()), "");
     }
 
     /** Queues an event for the webhook, unless another node is the leader and reports the event itself. */
     private void report(Event event, Entry entry) {
-        boolean leadsElsewhere = parts.leader().get() == Leader.ELSEWHERE;
-        if (wants(event) && (!leadsElsewhere || isOfOneNode(event))) {
-            outbox.add(entry, origin(event) + (leadsElsewhere ? " Reported by " + parts.node() + "." : ""));
+        boolean leadsElsewhere = context.leader().get() == LeaderLocation.ELSEWHERE;
+        if (isSubscribedTo(event) && (!leadsElsewhere || isLocalEvent(event))) {
+            outbox.add(entry, describeOrigin(event) + (leadsElsewhere ? " Reported by " + context.node() + "." : ""));
         }
     }
 
@@ -269,7 +272,7 @@ final class Webhook implements AutoCloseable {
      * Returns sentences with the author and reason of a rule command, because chats show only the text and not the
      * event's fields.
      */
-    private static String origin(Event event) {
+    private static String describeOrigin(Event event) {
         if (!(event instanceof Event.RuleCommanded commanded)) {
             return "";
         }
@@ -283,7 +286,7 @@ final class Webhook implements AutoCloseable {
     /**
      * Returns whether only this node publishes the event, as for its own logins, configuration and received commands.
      */
-    private static boolean isOfOneNode(Event event) {
+    private static boolean isLocalEvent(Event event) {
         return event instanceof Event.AccessEvent
                 || event instanceof Event.ConfigurationEvent
                 || event instanceof Event.RuleCommanded;

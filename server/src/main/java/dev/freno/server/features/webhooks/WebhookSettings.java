@@ -24,7 +24,7 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
     static final Set<String> TOPICS =
             Set.of("stores", "hosts", "host_sources", "rules", "configuration", "access", "group");
 
-    private static final Set<String> AT_NIGHT = Set.of("stores", "group");
+    private static final Set<String> DEFAULT_TOPICS = Set.of("stores", "group");
     private static final String URL = "URL";
     private static final Pattern HEADER = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]{1,100}");
 
@@ -34,15 +34,15 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
     }
 
     /** The settings of all configured webhooks. */
-    record All(List<WebhookSettings> webhooks) implements FeatureSettings {
-        All {
+    record AllWebhooks(List<WebhookSettings> webhooks) implements FeatureSettings {
+        AllWebhooks {
             webhooks = List.copyOf(webhooks);
         }
     }
 
     /** Reads the {@code Webhooks} section, in which a plain string is short for an object with only a {@code URL}. */
-    static All readAll(Section root) {
-        return new All(root.members("Webhooks", null, URL).entrySet().stream()
+    static AllWebhooks readAll(Section root) {
+        return new AllWebhooks(root.members("Webhooks", null, URL).entrySet().stream()
                 .map(named -> read(named.getKey(), named.getValue()))
                 .toList());
     }
@@ -68,9 +68,9 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
         if (!token.reveal().isEmpty()) {
             headers.put("authorization", new Secret("Bearer " + token.reveal()));
         }
-        List<String> topics = given.items("Topics", WebhookSettings::topic);
+        List<String> topics = given.items("Topics", WebhookSettings::parseTopic);
         Duration after = Duration.ofSeconds(given.integer("AfterSeconds"));
-        return new WebhookSettings(name, url, headers, topics.isEmpty() ? AT_NIGHT : Set.copyOf(topics), after);
+        return new WebhookSettings(name, url, headers, topics.isEmpty() ? DEFAULT_TOPICS : Set.copyOf(topics), after);
     }
 
     private static boolean isUrl(String text) {
@@ -82,7 +82,7 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
         }
     }
 
-    private static String topic(String text) {
+    private static String parseTopic(String text) {
         String topic = text.toLowerCase(Locale.ROOT);
         if (!TOPICS.contains(topic)) {
             throw new IllegalArgumentException("'" + text + "' is none of " + String.join(", ", new TreeSet<>(TOPICS)));

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * thread, so a slow receiver delays neither the other webhooks nor the rest of freno.
  */
 final class Webhooks implements Feature {
-    private final Parts parts;
-    private final List<WebhookSettings> first;
+    private final SharedContext context;
+    private final List<WebhookSettings> initialSettings;
     private volatile Map<String, Webhook> byName = Map.of();
 
     /** Whether the group's leader is this node, is another node, or does not exist. */
-    enum Leader {
+    enum LeaderLocation {
         HERE,
         ELSEWHERE,
         NOBODY
@@ -39,32 +39,32 @@ final class Webhooks implements Feature {
      * @param leader supplies where the group's leader currently is
      * @param reports returns a store's current report, or null if the store is not served
      */
-    record Parts(
+    record SharedContext(
             HttpFetcher http,
             String node,
             Moments moments,
-            Pace pace,
-            Supplier<Leader> leader,
+            DeliveryTiming timing,
+            Supplier<LeaderLocation> leader,
             Function<StoreKey, @Nullable StoreReport> reports) {}
 
     /**
      * The intervals and timeouts for sending webhook messages.
      *
-     * @param look interval for testing whether a problem has lasted long enough to be reported
+     * @param checkInterval interval for testing whether a problem has lasted long enough to be reported
      * @param collect how long the first event waits for further events to join its message
      * @param between minimum time between two messages
      * @param deadline timeout for delivering one message
      * @param firstRetry delay before the first retry, which doubles with each further failure
      * @param longestRetry maximum delay between retries
      */
-    record Pace(
-            Duration look,
+    record DeliveryTiming(
+            Duration checkInterval,
             Duration collect,
             Duration between,
             Duration deadline,
             Duration firstRetry,
             Duration longestRetry) {
-        static final Pace USUAL = new Pace(
+        static final DeliveryTiming USUAL = new DeliveryTiming(
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(5),
                 Duration.ofSeconds(30),
@@ -74,14 +74,14 @@ final class Webhooks implements Feature {
     }
 
     /** Creates the feature, which sends no messages before {@link #start}. */
-    Webhooks(Parts parts, List<WebhookSettings> first) {
-        this.parts = parts;
-        this.first = first;
+    Webhooks(SharedContext context, List<WebhookSettings> initialSettings) {
+        this.context = context;
+        this.initialSettings = initialSettings;
     }
 
     @Override
     public void start() {
-        apply(first);
+        apply(initialSettings);
     }
 
     /**
@@ -92,11 +92,11 @@ final class Webhooks implements Feature {
         Map<String, Webhook> before = byName;
         Map<String, Webhook> after = new HashMap<>();
         for (WebhookSettings settings : latest) {
-            Webhook known = before.get(settings.name());
-            if (known != null) {
-                known.apply(settings);
+            Webhook existing = before.get(settings.name());
+            if (existing != null) {
+                existing.apply(settings);
             }
-            after.put(settings.name(), known == null ? new Webhook(settings, parts) : known);
+            after.put(settings.name(), existing == null ? new Webhook(settings, context) : existing);
         }
         byName = Map.copyOf(after);
         before.forEach((name, webhook) -> {
@@ -113,12 +113,12 @@ final class Webhooks implements Feature {
 
     @Override
     public void onReload(NodeConfig latest) {
-        apply(latest.settings(WebhookSettings.All.class).webhooks());
+        apply(latest.settings(WebhookSettings.AllWebhooks.class).webhooks());
     }
 
     @Override
     public void close() {
         apply(List.of());
-        parts.http().close();
+        context.http().close();
     }
 }

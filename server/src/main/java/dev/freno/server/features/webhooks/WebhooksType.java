@@ -5,7 +5,7 @@ import dev.freno.server.config.Section;
 import dev.freno.server.features.Feature;
 import dev.freno.server.features.FeatureType;
 import dev.freno.server.features.Node;
-import dev.freno.server.features.webhooks.Webhooks.Leader;
+import dev.freno.server.features.webhooks.Webhooks.LeaderLocation;
 import dev.freno.server.group.Group;
 import dev.freno.server.net.HttpFetcher;
 import java.util.Map;
@@ -33,20 +33,25 @@ public final class WebhooksType implements FeatureType {
     @Override
     public Feature make(Node node) {
         return new Webhooks(
-                new Webhooks.Parts(
+                new Webhooks.SharedContext(
                         new HttpFetcher(node.vertx()),
                         node.name(),
                         node.parts().moments(),
-                        Webhooks.Pace.USUAL,
+                        Webhooks.DeliveryTiming.USUAL,
                         () -> leader(node.parts().group()),
                         node.parts().reports()),
-                node.parts().config().settings(WebhookSettings.All.class).webhooks());
+                node.parts()
+                        .config()
+                        .settings(WebhookSettings.AllWebhooks.class)
+                        .webhooks());
     }
 
-    private static Leader leader(Group group) {
+    private static LeaderLocation leader(Group group) {
         String leader = group.status().leader();
         return group.isLeading()
-                ? Leader.HERE
-                : leader == null || leader.equals(group.status().serviceId()) ? Leader.NOBODY : Leader.ELSEWHERE;
+                ? LeaderLocation.HERE
+                : leader == null || leader.equals(group.status().serviceId())
+                        ? LeaderLocation.NOBODY
+                        : LeaderLocation.ELSEWHERE;
     }
 }

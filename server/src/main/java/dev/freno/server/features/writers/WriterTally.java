@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Computes each account's share of the writes ({@link Writers}) from successive readings of the primary's per-account
  * counters. Only differences between readings count, and never across a restart, a change of server or a counter reset.
  *
- * <p>An account that sends no checks is blamed if it wrote at least {@link #CLEAR_SHARE} of the total, and if in
- * {@link #SEVERAL} samples it reached both that share and the rate {@link #MUCH}. One sample is enough for a
- * transaction as large as {@link #HUGE}. Pure. Not thread-safe.
+ * <p>An account that sends no checks is blamed if it wrote at least {@link #MIN_SHARE} of the total, and if in
+ * {@link #MIN_SAMPLES} samples it reached both that share and the rate {@link #SIGNIFICANT_RATE}. One sample is enough
+ * for a transaction as large as {@link #HUGE_TRANSACTION_SECONDS}. Pure. Not thread-safe.
  */
 final class WriterTally {
     static final Duration USUAL = Duration.ofSeconds(30);
@@ -41,24 +41,24 @@ final class WriterTally {
     static final Duration ASKS = Duration.ofMinutes(10);
 
     /** The write rate per second, for each unit, below which an account is assumed not to cause replication lag. */
-    static final Map<Unit, Double> MUCH = Map.of(Unit.BYTES, 100e3, Unit.ROWS, 100.0);
+    static final Map<Unit, Double> SIGNIFICANT_RATE = Map.of(Unit.BYTES, 100e3, Unit.ROWS, 100.0);
 
     /**
-     * A sample with this many seconds' worth of {@link #MUCH} counts as a huge transaction, which takes a replica long
-     * to apply.
+     * A sample with this many seconds' worth of {@link #SIGNIFICANT_RATE} counts as a huge transaction, which takes a
+     * replica long to apply.
      */
-    static final int HUGE = 500;
+    static final int HUGE_TRANSACTION_SECONDS = 500;
 
-    static final double CLEAR_SHARE = 1.0 / 3;
-    static final int SEVERAL = 3;
+    static final double MIN_SHARE = 1.0 / 3;
+    static final int MIN_SAMPLES = 3;
 
     /**
      * No account is blamed unless the per-account counters explain at least this fraction of the log's growth. The
      * remainder comes from unfinished statements or the server's own work.
      */
-    private static final double COUNTED = 0.5;
+    private static final double MIN_ATTRIBUTED_FRACTION = 0.5;
 
-    private static final int SHOWN = 10;
+    private static final int MAX_ACCOUNTS = 10;
 
     /** System accounts of the database servers and of cloud providers, whose writes are ignored. */
     private static final Set<String> INTERNAL = Set.of(
@@ -77,23 +77,23 @@ final class WriterTally {
             "azuresu");
 
     private final Map<String, List<String>> configured;
-    private final Deque<Sample> samples = new ArrayDeque<>();
+    private final Deque<WriteSample> samples = new ArrayDeque<>();
     private final Map<String, Long> totals = new HashMap<>();
     private String server = "";
     private @Nullable WrittenByAccount before;
     private long beforeNanos;
 
     /** The amount that each account wrote, and the growth of the server's log, between two readings of the counters. */
-    private record Sample(long fromNanos, long toNanos, Map<String, Long> written, long log) {}
+    private record WriteSample(long fromNanos, long toNanos, Map<String, Long> written, long log) {}
 
     /**
      * The apps that have sent checks to this node.
      *
      * @param lastSeconds the time of the last check in epoch seconds, by case-folded app name and by each prefix before
      *     a colon; null if there are too many apps to track
-     * @param known how long this node has been receiving the checks, as leader
+     * @param observedFor how long this node has been receiving the checks, as leader
      */
-    record Askers(@Nullable Map<String, Long> lastSeconds, Duration known) {}
+    record CheckingApps(@Nullable Map<String, Long> lastSeconds, Duration observedFor) {}
 
     /**
      * @param configured the apps that write with each account; an empty list for an account that is not expected to
@@ -131,14 +131,14 @@ final class WriterTally {
         written.keySet().removeAll(INTERNAL);
         written.values().removeIf(more -> more == 0);
         written.forEach((account, more) -> totals.merge(account, more, Long::sum));
-        samples.addLast(new Sample(fromNanos, nowNanos, written, latest.log() - last.log()));
+        samples.addLast(new WriteSample(fromNanos, nowNanos, written, latest.log() - last.log()));
         while (nowNanos - samples.getFirst().toNanos() > LONGEST.toNanos()) {
             samples.removeFirst();
         }
     }
 
     /** Discards the last counter reading, so that the next reading starts a new baseline after a gap in monitoring. */
-    void pause() {
+    void resetBaseline() {
         before = null;
     }
 
@@ -147,51 +147,56 @@ final class WriterTally {
      *
      * @param refusedNanos how long the store has been refusing writes; 0 if it allows writes
      */
-    Writers present(Askers askers, long refusedNanos, Moment now) {
+    Writers summarize(CheckingApps checkingApps, long refusedNanos, Moment now) {
         long window = Math.min(USUAL.toNanos() + refusedNanos, LONGEST.toNanos());
         Unit unit = before == null ? Unit.BYTES : before.unit();
-        double much = Objects.requireNonNull(MUCH.get(unit));
-        Map<String, Long> lately = new HashMap<>();
-        Map<String, Integer> times = new HashMap<>();
+        double significantRate = Objects.requireNonNull(SIGNIFICANT_RATE.get(unit));
+        Map<String, Long> recentWrites = new HashMap<>();
+        Map<String, Integer> heavySamples = new HashMap<>();
         long nanos = 0;
         long log = 0;
         int count = 0;
-        for (Sample sample : samples) {
+        for (WriteSample sample : samples) {
             if (now.nanos() - sample.fromNanos() <= window) {
                 count++;
                 nanos += sample.toNanos() - sample.fromNanos();
                 log += sample.log();
                 double clear = Math.max(
-                        CLEAR_SHARE * sum(sample.written()), much * (sample.toNanos() - sample.fromNanos()) / 1e9);
+                        MIN_SHARE * sum(sample.written()),
+                        significantRate * (sample.toNanos() - sample.fromNanos()) / 1e9);
                 sample.written().forEach((account, more) -> {
-                    lately.merge(account, more, Long::sum);
-                    times.merge(account, more < clear ? 0 : more < HUGE * much ? 1 : SEVERAL, Integer::sum);
+                    recentWrites.merge(account, more, Long::sum);
+                    heavySamples.merge(
+                            account,
+                            more < clear ? 0 : more < HUGE_TRANSACTION_SECONDS * significantRate ? 1 : MIN_SAMPLES,
+                            Integer::sum);
                 });
             }
         }
         double seconds = Math.max(1, nanos / 1e9);
-        long all = sum(lately);
+        long all = sum(recentWrites);
 
-        Set<String> accounts = new HashSet<>(lately.keySet());
+        Set<String> accounts = new HashSet<>(recentWrites.keySet());
         totals.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-                .limit(SHOWN)
+                .limit(MAX_ACCOUNTS)
                 .forEach(most -> accounts.add(most.getKey()));
         List<Writer> writers = accounts.stream()
                 .map(account -> {
-                    long own = lately.getOrDefault(account, 0L);
-                    return writer(account, all == 0 ? 0 : (double) own / all, own / seconds, askers, now);
+                    long own = recentWrites.getOrDefault(account, 0L);
+                    return describeAccount(
+                            account, all == 0 ? 0 : (double) own / all, own / seconds, checkingApps, now);
                 })
                 .sorted(Comparator.comparingDouble(Writer::share)
                         .thenComparingLong(Writer::total)
                         .reversed())
-                .limit(SHOWN)
+                .limit(MAX_ACCOUNTS)
                 .toList();
-        boolean isEnough = refusedNanos > 0 && count >= SEVERAL && all >= COUNTED * log;
+        boolean isEnough = refusedNanos > 0 && count >= MIN_SAMPLES && all >= MIN_ATTRIBUTED_FRACTION * log;
         Writer silent = writers.stream()
                 .filter(writer -> isEnough && writer.asks() == Asks.NO)
-                .filter(writer -> writer.share() >= CLEAR_SHARE)
-                .filter(writer -> times.getOrDefault(writer.account(), 0) >= SEVERAL)
+                .filter(writer -> writer.share() >= MIN_SHARE)
+                .filter(writer -> heavySamples.getOrDefault(writer.account(), 0) >= MIN_SAMPLES)
                 .findFirst()
                 .orElse(null);
         return new Writers(unit, Duration.ofNanos(nanos), writers, silent, null);
@@ -201,9 +206,10 @@ final class WriterTally {
         return written.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    private Writer writer(String account, double share, double perSecond, Askers askers, Moment now) {
+    private Writer describeAccount(
+            String account, double share, double perSecond, CheckingApps checkingApps, Moment now) {
         List<String> apps = configured.getOrDefault(account, List.of(account));
-        Map<String, Long> lastSeconds = askers.lastSeconds();
+        Map<String, Long> lastSeconds = checkingApps.lastSeconds();
         long last = lastSeconds == null
                 ? 0
                 : apps.stream()
@@ -212,12 +218,14 @@ final class WriterTally {
                         .max()
                         .orElse(0);
         Duration since = Duration.ofMillis(Math.max(0, now.epochMillis() - last * 1_000));
-        Duration silentFor = since.compareTo(askers.known()) < 0 ? since : askers.known();
+        Duration silentFor = since.compareTo(checkingApps.observedFor()) < 0 ? since : checkingApps.observedFor();
         Asks asks = apps.isEmpty()
                 ? Asks.NEED_NOT
                 : since.compareTo(ASKS) < 0
                         ? Asks.YES
-                        : lastSeconds == null || askers.known().compareTo(KNOWN) < 0 ? Asks.UNKNOWN : Asks.NO;
+                        : lastSeconds == null || checkingApps.observedFor().compareTo(KNOWN) < 0
+                                ? Asks.UNKNOWN
+                                : Asks.NO;
         return new Writer(account, apps, share, perSecond, totals.getOrDefault(account, 0L), asks, silentFor);
     }
 }

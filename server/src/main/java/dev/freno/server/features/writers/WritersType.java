@@ -21,7 +21,7 @@ public final class WritersType implements FeatureType {
 
     @Override
     public Feature make(Node node) {
-        return new WriterWatch(
+        return new WriterMonitor(
                 node.running(),
                 node.parts().group()::isLeading,
                 node.parts().counters().recentApps()::lastSeconds,

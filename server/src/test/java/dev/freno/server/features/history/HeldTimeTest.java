@@ -10,8 +10,8 @@ class HeldTimeTest {
     private static final int STEP = 10_000;
     private static final int STEPS = 360;
 
-    private static HeldTime of(long[]... checks) {
-        HeldTime time = HeldTime.NONE;
+    private static ThrottledTime of(long[]... checks) {
+        ThrottledTime time = ThrottledTime.NONE;
         for (long[] step : checks) {
             time = time.after(STEP, step[0], step[1]);
         }
@@ -28,29 +28,29 @@ class HeldTimeTest {
 
     @Test
     void after_restsBetweenChecks_goesOnUntilOneIsAllowed() {
-        HeldTime time = of(ALLOWED, REFUSED, SILENT, SILENT, REFUSED, SILENT, ALLOWED, SILENT, REFUSED, ALLOWED);
+        ThrottledTime time = of(ALLOWED, REFUSED, SILENT, SILENT, REFUSED, SILENT, ALLOWED, SILENT, REFUSED, ALLOWED);
 
-        assertThat(time.millis()).isEqualTo(5 * STEP + HeldTime.REST_MILLIS);
+        assertThat(time.millis()).isEqualTo(5 * STEP + ThrottledTime.MIN_SLEEP_MILLIS);
         assertThat(time.longestMillis()).isEqualTo(5 * STEP);
     }
 
     /** Waits of one or two seconds were shown as 10 s each. */
     @Test
     void after_shortWaits_areNotWholeSteps() {
-        HeldTime time = of(ALLOWED, checks(2, 0), ALLOWED, checks(3, 0), ALLOWED);
+        ThrottledTime time = of(ALLOWED, checks(2, 0), ALLOWED, checks(3, 0), ALLOWED);
 
-        assertThat(time.millis()).isEqualTo(5 * HeldTime.REST_MILLIS);
-        assertThat(time.longestMillis()).isEqualTo(3 * HeldTime.REST_MILLIS);
+        assertThat(time.millis()).isEqualTo(5 * ThrottledTime.MIN_SLEEP_MILLIS);
+        assertThat(time.longestMillis()).isEqualTo(3 * ThrottledTime.MIN_SLEEP_MILLIS);
     }
 
     @Test
     void after_anAppThatDoesNotAskAgain_endsSoon() {
-        HeldTime time = HeldTime.NONE.after(STEP, 1, 0);
+        ThrottledTime time = ThrottledTime.NONE.after(STEP, 1, 0);
         for (int i = 0; i < STEPS; i++) {
             time = time.after(STEP, 0, 0);
         }
 
-        assertThat(time.millis()).isEqualTo(STEP + HeldTime.PATIENCE_MILLIS);
+        assertThat(time.millis()).isEqualTo(STEP + ThrottledTime.GIVE_UP_MILLIS);
     }
 
     /** Who works for a minute after a short wait is not held in that minute. */
@@ -61,7 +61,7 @@ class HeldTimeTest {
 
     @Test
     void after_aRuleThatRefusesHalf_isHeldForHalfAndNeverForLong() {
-        HeldTime time = HeldTime.NONE;
+        ThrottledTime time = ThrottledTime.NONE;
         for (int i = 0; i < STEPS; i++) {
             time = time.after(STEP, 10, 10);
         }

@@ -6,7 +6,7 @@ import dev.freno.core.check.Finding;
 import dev.freno.core.check.Reason;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.features.history.StoreSeries.HostMetric;
-import dev.freno.server.features.history.StoreSeries.Room;
+import dev.freno.server.features.history.StoreSeries.SeriesBudget;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -29,10 +29,10 @@ class HistoryFilesTest {
     private final Random random = new Random(3);
 
     /** A fleet in a second: every value is another one than before. */
-    private Story sample(long second, int stores, int hosts, int pairs) {
-        Steps step = new Steps(second * 1_000, 1_000, 1);
-        Spans now = Spans.of(step.fromMillis(), step.toMillis());
-        Story sample = new Story(step, now, now, Room.unlimited());
+    private HistorySegment sample(long second, int stores, int hosts, int pairs) {
+        TimeSteps step = new TimeSteps(second * 1_000, 1_000, 1);
+        TimeRanges now = TimeRanges.of(step.fromMillis(), step.toMillis());
+        HistorySegment sample = new HistorySegment(step, now, now, SeriesBudget.unlimited());
         for (int i = 0; i < stores; i++) {
             StoreSeries store = sample.of("mysql/store-" + i);
             InstanceKey host = new InstanceKey("replica", 1);
@@ -50,16 +50,17 @@ class HistoryFilesTest {
         return sample;
     }
 
-    private static Resolution seconds(HistoryFiles files, long maxBytes) {
-        return new Resolution("seconds", 1_000, 60, History::roomOfABlock, maxBytes, files);
+    private static HistoryTier seconds(HistoryFiles files, long maxBytes) {
+        return new HistoryTier("seconds", 1_000, 60, History::newBlockBudget, maxBytes, files);
     }
 
     /** 500 stores with three hosts each, and 200 apps that ask about 25 of them each: as many as are told apart. */
     @Test
     void disk_of500StoresAnd200AppsOverTwoDays_suffices() throws IOException {
         HistoryFiles files = HistoryFiles.inMemory();
-        Resolution seconds = seconds(files, Long.MAX_VALUE);
-        Resolution tens = new Resolution("tens", 10_000, 120, () -> new Room(4_000, 0, 12_000), Long.MAX_VALUE, files);
+        HistoryTier seconds = seconds(files, Long.MAX_VALUE);
+        HistoryTier tens =
+                new HistoryTier("tens", 10_000, 120, () -> new SeriesBudget(4_000, 0, 12_000), Long.MAX_VALUE, files);
 
         assertThat(60 * bytesOfBlock(files, "seconds-0", seconds, 60, 1))
                 .as("an hour by the second")
@@ -69,20 +70,20 @@ class HistoryFilesTest {
                 .isLessThan(History.MAX_TENS_ON_DISK);
     }
 
-    private long bytesOfBlock(HistoryFiles files, String name, Resolution resolution, int steps, int secondsOfStep)
+    private long bytesOfBlock(HistoryFiles files, String name, HistoryTier resolution, int steps, int secondsOfStep)
             throws IOException {
         for (int i = 0; i < steps; i++) {
             resolution.add(sample((long) i * secondsOfStep, 500, 3, 5_000));
         }
-        resolution.store();
+        resolution.flush();
         return files.size(name);
     }
 
     /** All series that there can be at a time, whatever is configured. */
     @Test
     void memory_ofTheFullestBlock_isBounded() {
-        Resolution seconds = seconds(HistoryFiles.inMemory(), Long.MAX_VALUE);
-        Story sample = sample(0, 2 * History.MAX_METRICS, 10, History.MAX_COUNTS);
+        HistoryTier seconds = seconds(HistoryFiles.inMemory(), Long.MAX_VALUE);
+        HistorySegment sample = sample(0, 2 * History.MAX_METRICS, 10, History.MAX_COUNTS);
         var thread = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
         long before = thread.getCurrentThreadAllocatedBytes();
@@ -95,12 +96,12 @@ class HistoryFilesTest {
     @Test
     void blocks_thatAreTooLarge_makeTheOldestGo() throws IOException {
         HistoryFiles files = HistoryFiles.inMemory();
-        Resolution seconds = seconds(files, 1_000);
+        HistoryTier seconds = seconds(files, 1_000);
         for (int i = 0; i < 10; i++) {
             seconds.add(sample(i * 60L, 1, 1, 1));
-            seconds.store();
+            seconds.flush();
         }
-        seconds.forgetBefore(0);
+        seconds.deleteBefore(0);
 
         assertThat(files.names().stream().mapToLong(files::size).sum()).isBetween(300L, 1_000L);
         assertThat(files.names())
@@ -112,28 +113,28 @@ class HistoryFilesTest {
     /** The disk may be full for longer than the memory lasts. */
     @Test
     void blocks_thatCannotBeStored_areKeptInMemoryForAWhile() {
-        Resolution seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
+        HistoryTier seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
         for (int i = 0; i < 10; i++) {
             seconds.add(sample(i * 60L, 1, 1, 1));
         }
 
-        assertThat(seconds.beginning(1)).isEqualTo((10 - Resolution.MAX_UNSTORED) * 60_000L);
+        assertThat(seconds.oldestBlockStart(1)).isEqualTo((10 - HistoryTier.MAX_UNSTORED) * 60_000L);
     }
 
     /** A thread that comes late has one sample for several seconds, which may be those of two blocks. */
     @Test
     void sample_ofSeveralSeconds_isInEachOfThemAndItsChecksAreCountedOnce() {
-        Resolution seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
-        Spans now = Spans.of(58_000, 63_000);
-        Story late = new Story(new Steps(58_000, 5_000, 1), now, now, Room.unlimited());
+        HistoryTier seconds = seconds(HistoryFiles.inMemory(), MEGABYTE);
+        TimeRanges now = TimeRanges.of(58_000, 63_000);
+        HistorySegment late = new HistorySegment(new TimeSteps(58_000, 5_000, 1), now, now, SeriesBudget.unlimited());
         late.of("mysql/store-0").add(0, new Finding("default", Reason.OK, 0.5, 1, null, 0, null));
         late.of("mysql/store-0").add(0, "archiver", Reason.OK, 9);
         seconds.add(late);
 
-        Story story = Story.empty(new Steps(57_000, 1_000, 7));
-        seconds.tell(new History.Query(null, null, story.steps(), true), story, 0, Long.MAX_VALUE);
-        StoreSeries store = story.of("mysql/store-0");
-        assertThat(IntStream.range(0, 7).filter(step -> store.worst(step) != null))
+        HistorySegment segment = HistorySegment.empty(new TimeSteps(57_000, 1_000, 7));
+        seconds.read(new History.Query(null, null, segment.steps(), true), segment, 0, Long.MAX_VALUE);
+        StoreSeries store = segment.of("mysql/store-0");
+        assertThat(IntStream.range(0, 7).filter(step -> store.worstFinding(step) != null))
                 .containsExactly(1, 2, 3, 4, 5);
         assertThat(Arrays.stream(store.apps().getOrDefault("archiver", Map.of()).getOrDefault(Reason.OK, new int[0]))
                         .sum())
@@ -142,20 +143,20 @@ class HistoryFilesTest {
 
     private void write(int minutes) throws IOException {
         try (HistoryFiles files = HistoryFiles.in(directory)) {
-            Resolution seconds = seconds(files, MEGABYTE);
+            HistoryTier seconds = seconds(files, MEGABYTE);
             for (int i = 0; i < 60 * minutes; i++) {
                 seconds.add(sample(i, 1, 1, 1));
                 if (i % 10 == 9) {
-                    seconds.store();
+                    seconds.flush();
                 }
             }
         }
     }
 
-    private static Story tell(Resolution seconds) {
-        Story story = Story.empty(new Steps(0, 10_000, 18));
-        seconds.tell(new History.Query("mysql/store-0", null, story.steps(), true), story, 0, Long.MAX_VALUE);
-        return story;
+    private static HistorySegment read(HistoryTier seconds) {
+        HistorySegment segment = HistorySegment.empty(new TimeSteps(0, 10_000, 18));
+        seconds.read(new History.Query("mysql/store-0", null, segment.steps(), true), segment, 0, Long.MAX_VALUE);
+        return segment;
     }
 
     @Test
@@ -167,9 +168,9 @@ class HistoryFilesTest {
         Files.writeString(directory.resolve("notes.txt"), "somebody's");
 
         try (HistoryFiles files = HistoryFiles.in(directory)) {
-            Story story = tell(seconds(files, MEGABYTE));
+            HistorySegment segment = read(seconds(files, MEGABYTE));
 
-            assertThat(story.seen().all()).containsExactly(new Spans.Span(0, 60_000));
+            assertThat(segment.runningRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
             assertThat(files.names())
                     .containsExactlyInAnyOrder(
                             "seconds-0", "seconds-60000.damaged", "seconds-120000.damaged", "notes.txt");
@@ -186,13 +187,13 @@ class HistoryFilesTest {
         Files.createSymbolicLink(file, file); // a loop, which the system refuses to open
 
         try (HistoryFiles files = HistoryFiles.in(directory)) {
-            Resolution seconds = seconds(files, MEGABYTE);
-            assertThat(tell(seconds).seen().all()).containsExactly(new Spans.Span(0, 60_000));
+            HistoryTier seconds = seconds(files, MEGABYTE);
+            assertThat(read(seconds).runningRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
             assertThat(files.names()).containsExactlyInAnyOrder("seconds-0", "seconds-60000");
 
             Files.delete(file);
             Files.write(file, bytes);
-            assertThat(tell(seconds).seen().all()).containsExactly(new Spans.Span(0, 120_000));
+            assertThat(read(seconds).runningRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 120_000));
         }
     }
 
@@ -207,9 +208,9 @@ class HistoryFilesTest {
         Files.write(file, bytes);
 
         try (HistoryFiles files = HistoryFiles.in(directory)) {
-            Story story = tell(seconds(files, MEGABYTE));
+            HistorySegment segment = read(seconds(files, MEGABYTE));
 
-            assertThat(story.seen().all()).containsExactly(new Spans.Span(0, 60_000));
+            assertThat(segment.runningRanges().all()).containsExactly(new TimeRanges.TimeRange(0, 60_000));
             assertThat(file).hasBinaryContent(bytes);
         }
     }
@@ -224,11 +225,11 @@ class HistoryFilesTest {
         Files.write(file, bytes);
 
         try (HistoryFiles files = HistoryFiles.in(directory)) {
-            Resolution seconds = seconds(files, MEGABYTE);
-            Story story = tell(seconds);
+            HistoryTier seconds = seconds(files, MEGABYTE);
+            HistorySegment segment = read(seconds);
 
             assertThat(files.names()).contains("seconds-60000.damaged").doesNotContain("seconds-60000");
-            assertThat(story.stores()).containsKey("mysql/store-0");
+            assertThat(segment.stores()).containsKey("mysql/store-0");
         }
     }
 

@@ -25,7 +25,7 @@ class HistoryTest {
                 PastNode second = new PastNode(directory.resolve("b"), "06:50:00")) {
             troubles(first, second);
 
-            Merge.Merged merged = Merge.of(
+            HistoryMerger.MergedHistory merged = HistoryMerger.of(
                     List.of(first.told("a", "07:00:00", "07:25:00"), second.told("b", "07:00:00", "07:25:00")),
                     Map.of(),
                     PastNode.millis("07:25:00"));
@@ -50,7 +50,7 @@ class HistoryTest {
             secondAgain.run("08:30:10", () -> {});
 
             assertThat(firstAgain.stored()).noneMatch(file -> file.startsWith("seconds-1767337")); // those before 08:00
-            assertAnswer(Merge.of(
+            assertAnswer(HistoryMerger.of(
                     List.of(
                             firstAgain.told("a", "07:00:00", "07:25:00"),
                             secondAgain.told("b", "07:00:00", "07:25:00")),
@@ -58,12 +58,12 @@ class HistoryTest {
                     PastNode.millis("07:25:00")));
             assertThat(firstAgain
                             .told("a", "07:00:00", "08:30:00")
-                            .story()
-                            .seen()
+                            .segment()
+                            .runningRanges()
                             .all())
                     .containsExactly(
-                            new Spans.Span(PastNode.millis("07:00:00"), PastNode.millis("07:30:00")),
-                            new Spans.Span(PastNode.millis("08:20:00"), PastNode.millis("08:30:00")));
+                            new TimeRanges.TimeRange(PastNode.millis("07:00:00"), PastNode.millis("07:30:00")),
+                            new TimeRanges.TimeRange(PastNode.millis("08:20:00"), PastNode.millis("08:30:00")));
         }
     }
 
@@ -86,7 +86,7 @@ class HistoryTest {
         Path missing = directory.resolve("state").resolve("history");
         Moments moments = () -> new Moment(0, 0);
         Worker writer = new Worker("freno-past", moments);
-        History.Sources nothing = new History.Sources(Map::of, checks -> {}, () -> true);
+        History.SampleSources nothing = new History.SampleSources(Map::of, checks -> {}, () -> true);
 
         History.start(writer, nothing, moments, missing, Duration.ofHours(1)).close();
 
@@ -94,14 +94,14 @@ class HistoryTest {
         assertThat(missing).isNotEmptyDirectory();
     }
 
-    private static void assertAnswer(Merge.Merged merged) {
-        StoreSeries store = merged.story().of("mysql/main1");
-        Steps steps = merged.story().steps();
-        HeldApps tally = new HeldApps(steps.fromMillis(), PastNode.millis("07:25:00"), null);
+    private static void assertAnswer(HistoryMerger.MergedHistory merged) {
+        StoreSeries store = merged.segment().of("mysql/main1");
+        TimeSteps steps = merged.segment().steps();
+        ThrottledTimeTally tally = new ThrottledTimeTally(steps.fromMillis(), PastNode.millis("07:25:00"), null);
         tally.add(steps, store);
         assertThat(tally.held())
                 .containsExactly(
-                        new HeldApp(
+                        new ThrottledApp(
                                 "report",
                                 25 * 60,
                                 0,
@@ -110,7 +110,7 @@ class HistoryTest {
                                 25 * 60_000,
                                 25 * 60_000,
                                 25 * 60_000),
-                        new HeldApp(
+                        new ThrottledApp(
                                 "archiver",
                                 5 * 17 * 60,
                                 5 * 8 * 60,
@@ -119,7 +119,7 @@ class HistoryTest {
                                 17 * 60_000,
                                 17 * 60_000,
                                 0));
-        assertThat(Summary.of(
+        assertThat(HistorySummary.of(
                         "main1", steps, store, tally, PastNode.millis("07:25:00"), ZoneId.of("UTC"), metric -> null))
                 .isEqualTo("main1 refused writes for 17 min between 07:03 and 07:20 UTC. The worst was main1-r3:3306 at"
                         + " 07:11: 7.6, the threshold is 1. Held: report for 25 min and"

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.core.check.Finding;
 import dev.freno.core.check.Reason;
-import dev.freno.server.features.history.Merge.Missing;
-import dev.freno.server.features.history.Merge.NodeStory;
-import dev.freno.server.features.history.Spans.Span;
+import dev.freno.server.features.history.HistoryMerger.HistoryGap;
+import dev.freno.server.features.history.HistoryMerger.NodeSegment;
+import dev.freno.server.features.history.TimeRanges.TimeRange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,50 +16,53 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class MergeTest {
-    private static final Steps STEPS = new Steps(0, 10_000, 10);
+    private static final TimeSteps STEPS = new TimeSteps(0, 10_000, 10);
     private static final long END = 100_000;
 
-    private static NodeStory told(String node, Spans seen, Spans led, float value) {
-        Story story = new Story(STEPS, seen, led, Story.roomOfAnAnswer(STEPS));
-        StoreSeries store = story.of("mysql/main1");
+    private static NodeSegment told(String node, TimeRanges runningRanges, TimeRanges leaderRanges, float value) {
+        HistorySegment segment =
+                new HistorySegment(STEPS, runningRanges, leaderRanges, HistorySegment.newResultBudget(STEPS));
+        StoreSeries store = segment.of("mysql/main1");
         for (int i = 0; i < STEPS.count(); i++) {
-            if (seen.overlap(STEPS.at(i), STEPS.at(i + 1))) {
+            if (runningRanges.overlaps(STEPS.startOf(i), STEPS.startOf(i + 1))) {
                 store.add(i, new Finding("default", Reason.OK, value, 10, PastNode.R1, 0, null));
                 store.add(i, "app", Reason.OK, 1);
             }
         }
-        return new NodeStory(node, story);
+        return new NodeSegment(node, segment);
     }
 
-    private static @Nullable Finding[] findings(Story story) {
-        return Objects.requireNonNull(story.of("mysql/main1").metrics().get("default"));
+    private static @Nullable Finding[] findings(HistorySegment segment) {
+        return Objects.requireNonNull(segment.of("mysql/main1").metrics().get("default"));
     }
 
-    private static List<Double> values(Merge.Merged merged) {
+    private static List<Double> values(HistoryMerger.MergedHistory merged) {
         return Stream.of(0, 4, 9)
                 .map(step ->
-                        Objects.requireNonNull(findings(merged.story())[step]).value())
+                        Objects.requireNonNull(findings(merged.segment())[step]).value())
                 .toList();
     }
 
     @Test
     void of_nodesThatLedOneAfterTheOther_takesEachForItsTime() {
-        Spans all = Spans.of(0, END);
-        Merge.Merged merged = Merge.of(
-                List.of(told("a", all, Spans.of(0, 40_000), 1), told("b", all, Spans.of(41_000, END), 2)),
+        TimeRanges all = TimeRanges.of(0, END);
+        HistoryMerger.MergedHistory merged = HistoryMerger.of(
+                List.of(told("a", all, TimeRanges.of(0, 40_000), 1), told("b", all, TimeRanges.of(41_000, END), 2)),
                 Map.of(),
                 END);
 
         assertThat(values(merged)).containsExactly(1.0, 2.0, 2.0);
         assertThat(merged.missing()).isEmpty();
-        Map<Reason, int[]> checks = merged.story().of("mysql/main1").apps().getOrDefault("app", Map.of());
+        Map<Reason, int[]> checks = merged.segment().of("mysql/main1").apps().getOrDefault("app", Map.of());
         assertThat(checks.get(Reason.OK)).containsOnly(2);
     }
 
     @Test
     void of_aTimeInWhichNobodyLed_takesTheWorstThatAnybodySaw() {
-        Merge.Merged merged = Merge.of(
-                List.of(told("a", Spans.of(0, END), Spans.NONE, 1), told("b", Spans.of(0, END), Spans.NONE, 2)),
+        HistoryMerger.MergedHistory merged = HistoryMerger.of(
+                List.of(
+                        told("a", TimeRanges.of(0, END), TimeRanges.NONE, 1),
+                        told("b", TimeRanges.of(0, END), TimeRanges.NONE, 2)),
                 Map.of(),
                 END);
 
@@ -68,23 +71,23 @@ class MergeTest {
 
     @Test
     void missing_isWhatASilentNodeOrOneThatWasDownMayHaveLed() {
-        Spans seen = Spans.of(0, 10_000).plus(Spans.of(20_000, END));
-        Merge.Merged merged =
-                Merge.of(List.of(told("a", seen, Spans.of(50_000, END), 1)), Map.of("b", "does not answer"), END);
+        TimeRanges runningRanges = TimeRanges.of(0, 10_000).plus(TimeRanges.of(20_000, END));
+        HistoryMerger.MergedHistory merged = HistoryMerger.of(
+                List.of(told("a", runningRanges, TimeRanges.of(50_000, END), 1)), Map.of("b", "does not answer"), END);
 
         assertThat(merged.missing())
                 .containsExactly(
-                        new Missing("b", new Span(0, 50_000), "does not answer"),
-                        new Missing("a", new Span(10_000, 20_000), "has no record of that time"));
+                        new HistoryGap("b", new TimeRange(0, 50_000), "does not answer"),
+                        new HistoryGap("a", new TimeRange(10_000, 20_000), "has no record of that time"));
     }
 
     /** After an installation each node was said to have no record of the time before it. */
     @Test
     void missing_beforeTheGroupBegan_isNothing() {
-        Merge.Merged merged = Merge.of(
+        HistoryMerger.MergedHistory merged = HistoryMerger.of(
                 List.of(
-                        told("a", Spans.of(20_000, END), Spans.of(20_000, END), 1),
-                        told("b", Spans.of(22_000, END), Spans.NONE, 1)),
+                        told("a", TimeRanges.of(20_000, END), TimeRanges.of(20_000, END), 1),
+                        told("b", TimeRanges.of(22_000, END), TimeRanges.NONE, 1)),
                 Map.of(),
                 END);
 
@@ -93,23 +96,25 @@ class MergeTest {
 
     @Test
     void missing_whereSomebodyLedAllTheTime_isNothing() {
-        Merge.Merged merged = Merge.of(
-                List.of(told("a", Spans.of(0, END), Spans.of(0, END - 2_000), 1)), Map.of("b", "does not answer"), END);
+        HistoryMerger.MergedHistory merged = HistoryMerger.of(
+                List.of(told("a", TimeRanges.of(0, END), TimeRanges.of(0, END - 2_000), 1)),
+                Map.of("b", "does not answer"),
+                END);
 
         assertThat(merged.missing()).isEmpty();
     }
 
     @Test
     void bytes_thatAnotherNodeReads_areTheSameStory() throws IOException {
-        Story story =
-                told("a", Spans.of(0, 50_000), Spans.of(0, 20_000), 1.234f).story();
+        HistorySegment segment = told("a", TimeRanges.of(0, 50_000), TimeRanges.of(0, 20_000), 1.234f)
+                .segment();
 
-        Story read = Story.read(story.write(), STEPS);
+        HistorySegment read = HistorySegment.read(segment.write(), STEPS);
 
-        assertThat(read.seen()).isEqualTo(story.seen());
-        assertThat(read.led()).isEqualTo(story.led());
+        assertThat(read.runningRanges()).isEqualTo(segment.runningRanges());
+        assertThat(read.leaderRanges()).isEqualTo(segment.leaderRanges());
         Finding finding = Objects.requireNonNull(findings(read)[4]);
-        assertThat(StoreSeries.shown(finding.value())).isEqualTo(1.234);
+        assertThat(StoreSeries.roundForDisplay(finding.value())).isEqualTo(1.234);
         assertThat(finding.host()).isEqualTo(PastNode.R1);
         assertThat(findings(read)[5]).isNull();
     }

@@ -61,7 +61,7 @@ final class PastNode implements AutoCloseable {
         now = millis(time);
         history = new History(
                 writer,
-                new History.Sources(this::stores, counters.reader(), () -> leads),
+                new History.SampleSources(this::stores, counters.reader(), () -> leads),
                 this::moment,
                 files,
                 Duration.ofDays(2));
@@ -114,18 +114,18 @@ final class PastNode implements AutoCloseable {
         }
     }
 
-    Story tell(String from, String to, int points) {
-        return history.tell(
-                new History.Query(MAIN1.toString(), null, Steps.covering(millis(from), millis(to), points), true));
+    HistorySegment read(String from, String to, int points) {
+        return history.read(
+                new History.Query(MAIN1.toString(), null, TimeSteps.covering(millis(from), millis(to), points), true));
     }
 
     /** Without the values of hosts. */
-    Story tell(Steps steps) {
-        return history.tell(new History.Query(MAIN1.toString(), null, steps, false));
+    HistorySegment read(TimeSteps steps) {
+        return history.read(new History.Query(MAIN1.toString(), null, steps, false));
     }
 
-    Merge.NodeStory told(String name, String from, String to) {
-        return new Merge.NodeStory(name, tell(from, to, 300));
+    HistoryMerger.NodeSegment told(String name, String from, String to) {
+        return new HistoryMerger.NodeSegment(name, read(from, to, 300));
     }
 
     List<String> stored() {

@@ -2,7 +2,7 @@ package dev.freno.server.features.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.server.features.history.Spans.Span;
+import dev.freno.server.features.history.TimeRanges.TimeRange;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -17,8 +17,8 @@ class SpansTest {
     void operations_onRandomSpans_areThoseOfSets() {
         Random random = new Random(7);
         for (int round = 0; round < 2_000; round++) {
-            Spans one = random(random);
-            Spans other = random(random);
+            TimeRanges one = random(random);
+            TimeRanges other = random(random);
             BitSet plus = bits(one);
             plus.or(bits(other));
             BitSet minus = bits(one);
@@ -28,21 +28,23 @@ class SpansTest {
 
             assertThat(bits(one.plus(other))).as("%s + %s", one, other).isEqualTo(plus);
             assertThat(bits(one.minus(other))).as("%s - %s", one, other).isEqualTo(minus);
-            assertThat(bits(one.within(other))).as("%s within %s", one, other).isEqualTo(within);
-            assertThat(one.overlap(10, 12)).isEqualTo(!bits(one).get(10, 12).isEmpty());
+            assertThat(bits(one.intersect(other)))
+                    .as("%s within %s", one, other)
+                    .isEqualTo(within);
+            assertThat(one.overlaps(10, 12)).isEqualTo(!bits(one).get(10, 12).isEmpty());
         }
     }
 
-    private static Spans random(Random random) {
-        List<Span> spans = new ArrayList<>();
+    private static TimeRanges random(Random random) {
+        List<TimeRange> spans = new ArrayList<>();
         for (int left = random.nextInt(5); left > 0; left--) {
             int from = random.nextInt(LENGTH);
-            spans.add(new Span(from, from + random.nextInt(10)));
+            spans.add(new TimeRange(from, from + random.nextInt(10)));
         }
-        return Spans.union(spans);
+        return TimeRanges.union(spans);
     }
 
-    private static BitSet bits(Spans spans) {
+    private static BitSet bits(TimeRanges spans) {
         BitSet bits = new BitSet();
         spans.all().forEach(span -> bits.set((int) span.from(), (int) span.to()));
         return bits;

@@ -29,9 +29,9 @@ class StoreSamplerTest {
         return List.of(at(value));
     }
 
-    private @Nullable Finding worst(double present) {
+    private @Nullable Finding worstFinding(double present) {
         trace.observe(lag(present));
-        return trace.take().worst(0);
+        return trace.takeSample().worstFinding(0);
     }
 
     @Test
@@ -40,8 +40,8 @@ class StoreSamplerTest {
         trace.observe(lag(9));
         trace.observe(lag(0.2));
 
-        assertThat(worst(0.2)).isEqualTo(at(9));
-        assertThat(worst(0.2)).isEqualTo(at(0.2));
+        assertThat(worstFinding(0.2)).isEqualTo(at(9));
+        assertThat(worstFinding(0.2)).isEqualTo(at(0.2));
     }
 
     @Test
@@ -50,7 +50,7 @@ class StoreSamplerTest {
         trace.observe(List.of(noValue));
         trace.observe(lag(9));
 
-        assertThat(worst(9)).isEqualTo(noValue);
+        assertThat(worstFinding(9)).isEqualTo(noValue);
     }
 
     /** A node that begins knows nothing for a moment, which must not hide what follows. */
@@ -59,14 +59,14 @@ class StoreSamplerTest {
         trace.observe(List.of(new Finding("lag", Reason.NOT_COLLECTED_YET, 0, 1, null, Finding.NO_AGE, null)));
         trace.observe(lag(0.2));
 
-        assertThat(worst(0.1)).isEqualTo(at(0.2));
+        assertThat(worstFinding(0.1)).isEqualTo(at(0.2));
     }
 
     @Test
     void take_whenNothingHasChanged_isStillAPoint() {
-        worst(3);
+        worstFinding(3);
 
-        assertThat(worst(3)).isEqualTo(at(3));
+        assertThat(worstFinding(3)).isEqualTo(at(3));
     }
 
     @Test
@@ -74,12 +74,12 @@ class StoreSamplerTest {
         trace.accept(PastNode.R1, 0, new Reading.Value(5, 1));
         trace.accept(PastNode.R1, 0, new Reading.Value(2, 2));
 
-        assertThat(trace.take().hosts().get(R1_LAG)).containsExactly(5);
-        assertThat(trace.take().hosts().get(R1_LAG)).containsExactly(2);
+        assertThat(trace.takeSample().hosts().get(R1_LAG)).containsExactly(5);
+        assertThat(trace.takeSample().hosts().get(R1_LAG)).containsExactly(2);
 
         trace.accept(PastNode.R1, 0, new Reading.Failure(FailureKind.TIMEOUT, "", 3));
-        trace.take();
-        assertThat(trace.take().hosts()).isEmpty();
+        trace.takeSample();
+        assertThat(trace.takeSample().hosts()).isEmpty();
     }
 
     @Test
@@ -87,7 +87,7 @@ class StoreSamplerTest {
         trace.accept(PastNode.R1, 0, new Reading.Value(2, 4));
         trace.hostsChanged(List.of(PastNode.R3));
 
-        assertThat(trace.take().hosts()).containsOnlyKeys(R1_LAG);
-        assertThat(trace.take().hosts()).isEmpty();
+        assertThat(trace.takeSample().hosts()).containsOnlyKeys(R1_LAG);
+        assertThat(trace.takeSample().hosts()).isEmpty();
     }
 }

@@ -8,7 +8,7 @@ import dev.freno.core.check.Reason;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.GoldenBytes;
 import dev.freno.server.features.history.StoreSeries.HostMetric;
-import dev.freno.server.features.history.StoreSeries.Room;
+import dev.freno.server.features.history.StoreSeries.SeriesBudget;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -25,24 +25,28 @@ import org.junit.jupiter.api.Test;
 /** What 1.0 keeps on disk and tells other nodes, for every later 1.x to read. */
 class StoredHistoryTest {
     private static final String STORE = "mysql/main1";
-    private static final Steps STEPS = new Steps(1_767_337_200_000L, 1_000, 3);
+    private static final TimeSteps STEPS = new TimeSteps(1_767_337_200_000L, 1_000, 3);
     private static final InstanceKey HOST = new InstanceKey("main1-r3", 3306);
     private static final HostMetric LAG = new HostMetric(HOST, "default");
 
-    private static Room room() {
-        return new Room(9, 9, 9);
+    private static SeriesBudget room() {
+        return new SeriesBudget(9, 9, 9);
     }
 
-    private static Story block() {
-        Story block = new Story(STEPS, Spans.NONE, Spans.NONE, room());
-        block.add(sample(0, true, Reason.OK, 0.5), STEPS.at(0), STEPS.toMillis());
-        block.add(sample(2, false, Reason.THRESHOLD_EXCEEDED, 2), STEPS.at(0), STEPS.toMillis());
+    private static HistorySegment block() {
+        HistorySegment block = new HistorySegment(STEPS, TimeRanges.NONE, TimeRanges.NONE, room());
+        block.add(sample(0, true, Reason.OK, 0.5), STEPS.startOf(0), STEPS.toMillis());
+        block.add(sample(2, false, Reason.THRESHOLD_EXCEEDED, 2), STEPS.startOf(0), STEPS.toMillis());
         return block;
     }
 
-    private static Story sample(int step, boolean led, Reason reason, double lag) {
-        Spans now = Spans.of(STEPS.at(step), STEPS.at(step + 1));
-        Story sample = new Story(new Steps(STEPS.at(step), 1_000, 1), now, led ? now : Spans.NONE, Room.unlimited());
+    private static HistorySegment sample(int step, boolean leaderRanges, Reason reason, double lag) {
+        TimeRanges now = TimeRanges.of(STEPS.startOf(step), STEPS.startOf(step + 1));
+        HistorySegment sample = new HistorySegment(
+                new TimeSteps(STEPS.startOf(step), 1_000, 1),
+                now,
+                leaderRanges ? now : TimeRanges.NONE,
+                SeriesBudget.unlimited());
         sample.of(STORE).add(0, new Finding("default", reason, lag, 1, HOST, 0, null));
         sample.of(STORE).add(0, LAG, (float) lag);
         sample.of(STORE).add(0, "archiver", reason, 7);
@@ -63,13 +67,13 @@ class StoredHistoryTest {
 
     @Test
     void block_ofVersionOne_isReadAndWrittenTheSame() throws IOException {
-        byte[] written = BlockBytes.write(block());
+        byte[] written = HistoryFileFormat.write(block());
         byte[] golden = GoldenBytes.read("history/block-v1", written);
 
-        Story read = read(golden, new History.Query(null, "archiver", STEPS, true));
+        HistorySegment read = read(golden, new History.Query(null, "archiver", STEPS, true));
         assertThat(read.steps()).isEqualTo(STEPS);
-        assertThat(read.led()).isEqualTo(Spans.of(STEPS.at(0), STEPS.at(1)));
-        assertThat(read.seen().all()).hasSize(2);
+        assertThat(read.leaderRanges()).isEqualTo(TimeRanges.of(STEPS.startOf(0), STEPS.startOf(1)));
+        assertThat(read.runningRanges().all()).hasSize(2);
         assertThat(read.stores()).containsOnlyKeys(STORE);
         assertIsAll(requireNonNull(read.stores().get(STORE)));
         assertThat(read(golden, new History.Query(null, "other", STEPS, true)).stores())
@@ -81,29 +85,30 @@ class StoredHistoryTest {
     @Test
     void host_withoutAPort_isReadAsItWasWritten() throws IOException {
         InstanceKey slot = new InstanceKey("slot.debezium_orders", InstanceKey.NO_PORT);
-        Story story = Story.empty(STEPS);
-        story.of(STORE).add(1, new Finding("default", Reason.OK, 0.5, 1, slot, 0, null));
-        story.of(STORE).add(1, new HostMetric(slot, "default"), 0.5f);
+        HistorySegment segment = HistorySegment.empty(STEPS);
+        segment.of(STORE).add(1, new Finding("default", Reason.OK, 0.5, 1, slot, 0, null));
+        segment.of(STORE).add(1, new HostMetric(slot, "default"), 0.5f);
 
-        StoreSeries read = Story.read(story.write(), STEPS).of(STORE);
+        StoreSeries read = HistorySegment.read(segment.write(), STEPS).of(STORE);
         assertThat(read.hosts()).containsOnlyKeys(new HostMetric(slot, "default"));
-        assertThat(requireNonNull(read.worst(1)).host()).isEqualTo(slot);
+        assertThat(requireNonNull(read.worstFinding(1)).host()).isEqualTo(slot);
     }
 
     /** A load was shown as a thousandth more after each time that it was stored. */
     @Test
     void load_thatWasStored_isShownAsBefore() throws IOException {
-        Story stored = sample(0, true, Reason.OK, 0.7);
-        StoreSeries series = requireNonNull(read(BlockBytes.write(stored), new History.Query(null, null, STEPS, true))
-                .stores()
-                .get(STORE));
+        HistorySegment stored = sample(0, true, Reason.OK, 0.7);
+        StoreSeries series =
+                requireNonNull(read(HistoryFileFormat.write(stored), new History.Query(null, null, STEPS, true))
+                        .stores()
+                        .get(STORE));
         assertThat(requireNonNull(requireNonNull(series.metrics().get("default"))[0])
                         .shownLoad())
                 .isEqualTo(0.7);
     }
 
-    private static Story read(byte[] block, History.Query query) throws IOException {
-        return BlockBytes.read(new ByteArrayInputStream(block), block.length, query, room());
+    private static HistorySegment read(byte[] block, History.Query query) throws IOException {
+        return HistoryFileFormat.read(new ByteArrayInputStream(block), block.length, query, room());
     }
 
     /** The head, and the only store behind it; without lengths and sums, which depend on how well this Java compresses. */
@@ -125,12 +130,13 @@ class StoredHistoryTest {
 
     @Test
     void story_ofVersionOne_isRead() throws IOException {
-        Story story = new Story(STEPS, Spans.of(STEPS.fromMillis(), STEPS.at(1)), Spans.NONE, room());
-        story.put(STORE, block().of(STORE));
-        Story read = Story.read(GoldenBytes.read("history/story-v1", story.write()), STEPS);
+        HistorySegment segment =
+                new HistorySegment(STEPS, TimeRanges.of(STEPS.fromMillis(), STEPS.startOf(1)), TimeRanges.NONE, room());
+        segment.put(STORE, block().of(STORE));
+        HistorySegment read = HistorySegment.read(GoldenBytes.read("history/story-v1", segment.write()), STEPS);
 
-        assertThat(read.seen()).isEqualTo(story.seen());
-        assertThat(read.led()).isEqualTo(story.led());
+        assertThat(read.runningRanges()).isEqualTo(segment.runningRanges());
+        assertThat(read.leaderRanges()).isEqualTo(segment.leaderRanges());
         assertIsAll(read.of(STORE));
     }
 
@@ -138,7 +144,7 @@ class StoredHistoryTest {
     @Test
     void read_whenAReasonIsNotKnown_leavesThatOutAlone() throws IOException {
         Deflater deflater = new Deflater();
-        byte[] written = SeriesBytes.write(requireNonNull(block().stores().get(STORE)), deflater);
+        byte[] written = SeriesCodec.write(requireNonNull(block().stores().get(STORE)), deflater);
         deflater.end();
         byte[] known = new InflaterInputStream(new ByteArrayInputStream(written)).readAllBytes();
         String newer =
@@ -147,7 +153,7 @@ class StoredHistoryTest {
         try (DeflaterOutputStream out = new DeflaterOutputStream(packed)) {
             out.write(newer.getBytes(StandardCharsets.ISO_8859_1));
         }
-        StoreSeries series = SeriesBytes.read(packed.toByteArray(), STEPS.count(), room());
+        StoreSeries series = SeriesCodec.read(packed.toByteArray(), STEPS.count(), room());
 
         assertThat(series.metrics().get("default"))
                 .containsExactly(new Finding("default", Reason.OK, 0.5, 1, HOST, 0, null), null, null);

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 
 class SummaryTest {
     private static final long START = PastNode.millis("08:26:00");
-    private static final Steps STEPS = new Steps(START, 10_000, 60);
+    private static final TimeSteps STEPS = new TimeSteps(START, 10_000, 60);
 
-    private final StoreSeries store = new StoreSeries(STEPS.count(), Story.roomOfAnAnswer(STEPS));
+    private final StoreSeries store = new StoreSeries(STEPS.count(), HistorySegment.newResultBudget(STEPS));
 
     private void silent(int from, int to) {
         for (int i = from; i < to; i++) {
@@ -34,9 +34,9 @@ class SummaryTest {
     }
 
     private String text() {
-        HeldApps tally = new HeldApps(START, STEPS.toMillis(), null);
+        ThrottledTimeTally tally = new ThrottledTimeTally(START, STEPS.toMillis(), null);
         tally.add(STEPS, store);
-        return Summary.of(
+        return HistorySummary.of(
                 "main1",
                 STEPS,
                 store,

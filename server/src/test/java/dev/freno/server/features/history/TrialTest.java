@@ -29,14 +29,14 @@ class TrialTest {
     @TempDir
     Path directory;
 
-    private static List<HeldApp> held(Steps steps, StoreSeries store, @Nullable Trial trial) {
-        HeldApps tally = new HeldApps(steps.fromMillis(), steps.toMillis(), trial);
+    private static List<ThrottledApp> held(TimeSteps steps, StoreSeries store, @Nullable ThresholdSimulation trial) {
+        ThrottledTimeTally tally = new ThrottledTimeTally(steps.fromMillis(), steps.toMillis(), trial);
         tally.add(steps, store);
         return tally.held();
     }
 
-    private static long millis(List<HeldApp> held) {
-        return held.stream().mapToLong(HeldApp::millis).sum();
+    private static long millis(List<ThrottledApp> held) {
+        return held.stream().mapToLong(ThrottledApp::millis).sum();
     }
 
     /** Two nodes see the same lag with thresholds of their own. What was at one is what would have been at the other. */
@@ -50,7 +50,7 @@ class TrialTest {
                 strict.threshold = 0.5 + random.nextDouble();
                 mild.threshold = strict.threshold * (1 + 2 * random.nextDouble());
                 int changes = run(strict, mild, random);
-                Steps steps = new Steps(PastNode.millis("06:00:00"), STEP, 360);
+                TimeSteps steps = new TimeSteps(PastNode.millis("06:00:00"), STEP, 360);
                 StoreSeries ofStrict = series(strict, steps);
                 StoreSeries ofMild = series(mild, steps);
 
@@ -63,19 +63,19 @@ class TrialTest {
                 assertThat(millis(held(steps, ofStrict, trial(mild.threshold))))
                         .as("seed %d, from %s up to %s", seed, strict.threshold, mild.threshold)
                         .isCloseTo(wasMild, within((long) changes * STEP));
-                Trial same = trial(strict.threshold);
+                ThresholdSimulation same = trial(strict.threshold);
                 assertThat(held(steps, ofStrict, same)).isEqualTo(held(steps, ofStrict, null));
                 assertThat(same.isInForce()).isTrue();
             }
         }
     }
 
-    private static Trial trial(double threshold) {
-        return new Trial(STORE.metrics().getFirst(), threshold, STORE);
+    private static ThresholdSimulation trial(double threshold) {
+        return new ThresholdSimulation(STORE.metrics().getFirst(), threshold, STORE);
     }
 
-    private static StoreSeries series(PastNode node, Steps steps) {
-        return node.tell(steps).of("mysql/main1");
+    private static StoreSeries series(PastNode node, TimeSteps steps) {
+        return node.read(steps).of("mysql/main1");
     }
 
     /** An hour in which the lag rises and falls, and an app asks now and then; how often an answer can have changed. */
@@ -99,8 +99,8 @@ class TrialTest {
         return changes;
     }
 
-    private final Steps steps = new Steps(0, STEP, 60);
-    private final StoreSeries store = new StoreSeries(steps.count(), Story.roomOfAnAnswer(steps));
+    private final TimeSteps steps = new TimeSteps(0, STEP, 60);
+    private final StoreSeries store = new StoreSeries(steps.count(), HistorySegment.newResultBudget(steps));
 
     private void ask(int from, int to, Finding finding) {
         for (int i = from; i < to; i++) {
@@ -121,8 +121,8 @@ class TrialTest {
             store.add(i, "report", Reason.APP_DENIED, 1);
         }
 
-        assertThat(held(steps, store, new Trial(STORE.metrics().getFirst(), 5, STORE)))
-                .extracting(HeldApp::app, HeldApp::millis, HeldApp::hosts)
+        assertThat(held(steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE)))
+                .extracting(ThrottledApp::app, ThrottledApp::millis, ThrottledApp::hosts)
                 .containsExactly(
                         tuple("report", 60L * STEP, List.of()), tuple("archiver", 10L * STEP, List.of(PastNode.R1)));
     }
@@ -135,8 +135,8 @@ class TrialTest {
             store.add(i, "urgent", Reason.EXEMPT, 1);
         }
 
-        assertThat(held(steps, store, new Trial(STORE.metrics().getFirst(), 0.5, STORE)))
-                .containsExactly(new HeldApp(
+        assertThat(held(steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 0.5, STORE)))
+                .containsExactly(new ThrottledApp(
                         "archiver",
                         60,
                         0,
@@ -155,11 +155,12 @@ class TrialTest {
         }
         ask(10, 60, value(Reason.OK, 0.2));
 
-        assertThat(millis(held(steps, store, new Trial(STORE.metrics().getFirst(), 5, STORE))))
+        assertThat(millis(held(
+                        steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE))))
                 .isEqualTo(5L * STEP);
 
-        store.watches(Set.of("load"));
-        assertThat(held(steps, store, new Trial(STORE.metrics().getFirst(), 5, STORE)))
+        store.setWatchOnlyMetrics(Set.of("load"));
+        assertThat(held(steps, store, new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE)))
                 .isEmpty();
     }
 
@@ -175,7 +176,10 @@ class TrialTest {
                 0,
                 new StoreSpec.Policy(List.of(), new Recovery(0.4, 60_000_000_000L), false));
 
-        assertThat(millis(held(steps, store, new Trial(recovering.metrics().getFirst(), 0.5, recovering))))
+        assertThat(millis(held(
+                        steps,
+                        store,
+                        new ThresholdSimulation(recovering.metrics().getFirst(), 0.5, recovering))))
                 .isBetween(15L * STEP, 16L * STEP);
     }
 
@@ -183,33 +187,36 @@ class TrialTest {
     @Test
     void trial_ofAMetricThatIsOnlyWatched_isInsteadOfNone() {
         MetricSpec watched = new MetricSpec("default", 1, 1, Measure.NUMBER, false, MetricSpec.Ask.ALL, true);
-        store.watches(Set.of("default"));
+        store.setWatchOnlyMetrics(Set.of("default"));
         store.add(0, value(Reason.THRESHOLD_EXCEEDED, 3));
         store.add(0, "archiver", Reason.OK, 1);
         for (double threshold : new double[] {0.5, 1, 2}) {
-            Trial trial = new Trial(watched, threshold, STORE);
-            WhatIf found = WhatIf.of(List.of(), held(steps, store, trial), trial);
+            ThresholdSimulation trial = new ThresholdSimulation(watched, threshold, STORE);
+            WhatIfResult found = WhatIfResult.of(List.of(), held(steps, store, trial), trial);
 
             assertThat(found.inForce()).isNull();
-            assertThat(found.bound()).isEqualTo(WhatIf.Bound.UPPER);
+            assertThat(found.bound()).isEqualTo(WhatIfResult.Reliability.UPPER);
             assertThat(found.text("main1", 3)).startsWith("archiver would have been held for");
         }
     }
 
     @Test
     void of_anApp_saysWhatWouldHaveBeen() {
-        HeldApp was = new HeldApp("archiver", 1, 1, Map.of(), List.of(), 40 * 60_000, 40 * 60_000, 0);
-        HeldApp wouldBe =
-                new HeldApp("archiver", 1, 1, Map.of(), List.of(PastNode.R3), (3 * 60 + 10) * 60_000, 22 * 60_000, 0);
-        Trial trial = new Trial(STORE.metrics().getFirst(), 0.5, STORE);
+        ThrottledApp was = new ThrottledApp("archiver", 1, 1, Map.of(), List.of(), 40 * 60_000, 40 * 60_000, 0);
+        ThrottledApp wouldBe = new ThrottledApp(
+                "archiver", 1, 1, Map.of(), List.of(PastNode.R3), (3 * 60 + 10) * 60_000, 22 * 60_000, 0);
+        ThresholdSimulation trial = new ThresholdSimulation(STORE.metrics().getFirst(), 0.5, STORE);
         ask(0, 1, value(Reason.OK, 0.7));
         held(steps, store, trial);
 
-        assertThat(WhatIf.of(List.of(was), List.of(wouldBe), trial).text("main1", 3))
+        assertThat(WhatIfResult.of(List.of(was), List.of(wouldBe), trial).text("main1", 3))
                 .isEqualTo(
                         "archiver would have been held for 3 h 10 min instead of 40 min, 22 min at a stretch, because"
                                 + " of main1-r3:3306. That is an upper bound: apps that are held write less, and cause less lag.");
-        assertThat(WhatIf.of(List.of(was), List.of(), new Trial(STORE.metrics().getFirst(), 5, STORE))
+        assertThat(WhatIfResult.of(
+                                List.of(was),
+                                List.of(),
+                                new ThresholdSimulation(STORE.metrics().getFirst(), 5, STORE))
                         .text("main1", 3))
                 .isEqualTo("Nothing is known of main1 in this time.");
     }

@@ -144,7 +144,7 @@ class AuditLogTest {
     @Test
     void demand_whenALineIsRequired_writesItFirst() throws Exception {
         AuditLog log = start(true);
-        log.demand(THROTTLE, ANN);
+        log.recordBeforeExecution(THROTTLE, ANN);
         assertThat(Files.readString(file()))
                 .contains("\"what\":\"throttle-app\"")
                 .endsWith("\"outcome\":\"asked\"}\n");
@@ -155,9 +155,9 @@ class AuditLogTest {
     void demand_whenTheFileCannotBeWritten_failsUntilItCan() throws Exception {
         Files.createDirectories(file());
         AuditLog log = start(true);
-        assertThatThrownBy(() -> log.demand(THROTTLE, ANN)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> log.recordBeforeExecution(THROTTLE, ANN)).isInstanceOf(IOException.class);
         Files.delete(file());
-        log.demand(THROTTLE, ANN);
+        log.recordBeforeExecution(THROTTLE, ANN);
         log.close();
         awaitWriter();
         assertThat(Files.readAllLines(file())).hasSize(2).first().asString().endsWith("\"lines\":1}");
@@ -167,7 +167,7 @@ class AuditLogTest {
     void demand_whenNoLineIsRequired_isFineAtOnce() throws Exception {
         Files.createDirectories(file());
         try (AuditLog log = start(false)) {
-            log.demand(THROTTLE, ANN);
+            log.recordBeforeExecution(THROTTLE, ANN);
         }
     }
 
@@ -198,7 +198,7 @@ class AuditLogTest {
         AuditLog log = start(true);
         CompletableFuture<Void> disk = new CompletableFuture<>();
         writer.execute(disk::join);
-        assertThatThrownBy(() -> log.demand(THROTTLE, ANN))
+        assertThatThrownBy(() -> log.recordBeforeExecution(THROTTLE, ANN))
                 .isInstanceOf(IOException.class)
                 .hasMessage("the disk gives no answer");
         disk.complete(null);

@@ -156,7 +156,7 @@ class JournalTest {
                 tell(journal, i % 2 == 0 ? refuses() : THROTTLED);
             }
             long from = (seconds.get() - 3) * 1_000;
-            SearchResult found =
+            EventSearchResult found =
                     journal.find(new Journal.Query(from, seconds.get() * 1_000, null, null, Set.of(), null, 2));
 
             assertThat(found.more()).isTrue();

@@ -24,7 +24,7 @@ class LineFileTest {
 
     @Test
     void append_whenTheFileIsFull_keepsSoManyOldOnes() throws IOException {
-        try (LineFile file = new LineFile(file(), 8, 2, true)) {
+        try (RotatingLineFile file = new RotatingLineFile(file(), 8, 2, true)) {
             for (int line = 1; line <= 7; line++) {
                 file.append("l " + line + "\n");
             }
@@ -37,7 +37,7 @@ class LineFileTest {
 
     @Test
     void append_toANewFile_makesItForItsUserOnly() throws IOException {
-        try (LineFile file = new LineFile(file(), 100, 1, true)) {
+        try (RotatingLineFile file = new RotatingLineFile(file(), 100, 1, true)) {
             file.append("x\n");
         }
         assertThat(Files.getPosixFilePermissions(file())).isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -46,7 +46,7 @@ class LineFileTest {
     /** As logrotate does it. */
     @Test
     void append_whenSomebodyMovedTheFileAway_beginsANewOne() throws IOException {
-        try (LineFile file = new LineFile(file(), 100, 1, true)) {
+        try (RotatingLineFile file = new RotatingLineFile(file(), 100, 1, true)) {
             file.append("1\n");
             Files.move(file(), old(9));
             file.append("2\n");
@@ -62,7 +62,7 @@ class LineFileTest {
     @Test
     void append_whenTheFileCannotBeWritten_failsUntilItCan() throws IOException {
         Files.createDirectories(file());
-        try (LineFile file = new LineFile(file(), 100, 1, true)) {
+        try (RotatingLineFile file = new RotatingLineFile(file(), 100, 1, true)) {
             assertThatThrownBy(() -> file.append("1\n")).isInstanceOf(IOException.class);
             Files.delete(file());
             file.append("2\n");

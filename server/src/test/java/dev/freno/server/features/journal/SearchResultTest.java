@@ -34,46 +34,47 @@ class SearchResultTest {
         return entry(node, second, Kind.FAILING, Topic.HOSTS, "r1");
     }
 
-    private static List<String> ids(SearchResult found) {
+    private static List<String> ids(EventSearchResult found) {
         return found.entries().stream().map(Entry::id).toList();
     }
 
     @Test
     void merge_whatEachNodeSeesOfAHost_isToldOnce() {
-        SearchResult a = new SearchResult(List.of(fails("a", 40), fails("a", 11), fails("a", 5)), false);
-        SearchResult b = new SearchResult(List.of(fails("b", 12), fails("b", 6)), false);
-        SearchResult c = new SearchResult(List.of(fails("c", 90), fails("c", 4)), false);
+        EventSearchResult a = new EventSearchResult(List.of(fails("a", 40), fails("a", 11), fails("a", 5)), false);
+        EventSearchResult b = new EventSearchResult(List.of(fails("b", 12), fails("b", 6)), false);
+        EventSearchResult c = new EventSearchResult(List.of(fails("c", 90), fails("c", 4)), false);
 
-        assertThat(ids(SearchResult.merge(List.of(a, b, c), 9))).containsExactly("c-90", "a-40", "a-11", "c-4");
+        assertThat(ids(EventSearchResult.merge(List.of(a, b, c), 9))).containsExactly("c-90", "a-40", "a-11", "c-4");
     }
 
     @Test
     void merge_whatEachNodeTellsOfItself_staysAsItIs() {
-        SearchResult a = new SearchResult(List.of(entry("a", 2, Kind.GROUP, Topic.GROUP, "")), false);
-        SearchResult b = new SearchResult(List.of(entry("b", 2, Kind.GROUP, Topic.GROUP, "")), false);
+        EventSearchResult a = new EventSearchResult(List.of(entry("a", 2, Kind.GROUP, Topic.GROUP, "")), false);
+        EventSearchResult b = new EventSearchResult(List.of(entry("b", 2, Kind.GROUP, Topic.GROUP, "")), false);
 
-        assertThat(SearchResult.merge(List.of(a, b), 9).entries()).hasSize(2);
+        assertThat(EventSearchResult.merge(List.of(a, b), 9).entries()).hasSize(2);
     }
 
     /** After a data directory was copied to the other nodes, each older event was listed once for each node. */
     @Test
     void merge_whatSeveralNodesHaveFromACopy_isToldOnce() {
         Entry old = entry("a", 2, Kind.GROUP, Topic.GROUP, "");
-        SearchResult each = new SearchResult(List.of(old), false);
+        EventSearchResult each = new EventSearchResult(List.of(old), false);
 
-        assertThat(SearchResult.merge(List.of(each, each, each), 9).entries()).containsExactly(old);
+        assertThat(EventSearchResult.merge(List.of(each, each, each), 9).entries())
+                .containsExactly(old);
     }
 
     /** Else there would be a hole where one node had no room for more. */
     @Test
     void merge_whereOneNodeKnowsMore_endsWhereAllIsKnown() {
-        SearchResult a = new SearchResult(List.of(fails("a", 900), fails("a", 800)), true);
-        SearchResult b = new SearchResult(List.of(fails("b", 850), fails("b", 100)), false);
-        SearchResult merged = SearchResult.merge(List.of(a, b), 9);
+        EventSearchResult a = new EventSearchResult(List.of(fails("a", 900), fails("a", 800)), true);
+        EventSearchResult b = new EventSearchResult(List.of(fails("b", 850), fails("b", 100)), false);
+        EventSearchResult merged = EventSearchResult.merge(List.of(a, b), 9);
 
         assertThat(ids(merged)).containsExactly("a-900", "b-850", "a-800");
         assertThat(merged.more()).isTrue();
-        assertThat(ids(SearchResult.merge(List.of(b), 1))).containsExactly("b-850");
+        assertThat(ids(EventSearchResult.merge(List.of(b), 1))).containsExactly("b-850");
     }
 
     private static byte[] bytes(String text) {
@@ -85,13 +86,13 @@ class SearchResultTest {
         String known = fails("a", 1).json();
         String newer = known.replace("FAILING", "SOMETHING_NEW");
         String withoutText = known.replace("Text", "Words");
-        SearchResult found = SearchResult.parse(
+        EventSearchResult found = EventSearchResult.parse(
                 bytes("{\"Events\":[" + known + "," + newer + "," + withoutText + "],\"More\":true}"));
 
-        assertThat(found).isEqualTo(new SearchResult(List.of(fails("a", 1)), true));
+        assertThat(found).isEqualTo(new EventSearchResult(List.of(fails("a", 1)), true));
         for (String wrong :
                 List.of("", "null", "{\"Events\":[null]}", "[]", "{\"Events\":[1]}", "{\"Events\":[{}", "<html>")) {
-            assertThatThrownBy(() -> SearchResult.parse(bytes(wrong))).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> EventSearchResult.parse(bytes(wrong))).isInstanceOf(IOException.class);
         }
     }
 }

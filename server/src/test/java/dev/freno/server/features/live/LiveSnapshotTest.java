@@ -29,7 +29,7 @@ class LiveSnapshotTest {
     }
 
     private String told(int seen) {
-        return snapshot.since("1-" + seen).json().toString();
+        return snapshot.changesSince("1-" + seen).json().toString();
     }
 
     private static Entry event(String id, long atMillis) {
@@ -60,7 +60,7 @@ class LiveSnapshotTest {
         assertThat(told(0)).isEqualTo(all);
         assertThat(told(99)).isEqualTo(all);
         for (String id : List.of("2-1", "1-x", "1--1", "")) {
-            assertThat(snapshot.since(id).json()).as(id).hasToString(all);
+            assertThat(snapshot.changesSince(id).json()).as(id).hasToString(all);
         }
     }
 
@@ -84,8 +84,8 @@ class LiveSnapshotTest {
             snapshot.begin(i);
             snapshot.stores.retain(Set.of("main1")::contains);
         }
-        assertThat(snapshot.since("1-1").isAll()).isTrue();
-        assertThat(snapshot.since("1-600").isAll()).isFalse();
+        assertThat(snapshot.changesSince("1-1").isAll()).isTrue();
+        assertThat(snapshot.changesSince("1-600").isAll()).isFalse();
     }
 
     /** What another node had seen before came to stand above what happened after it. */

@@ -340,7 +340,7 @@ class LiveStreamTest {
     void stream_ofAClientWhoHasTooMany_is503WithASentence() throws Exception {
         List<RawHttp> open = new ArrayList<>();
         try {
-            for (int i = 0; i < LiveStream.MAX_OF_A_CLIENT; i++) {
+            for (int i = 0; i < LiveStream.MAX_STREAMS_PER_CLIENT; i++) {
                 RawHttp client = new RawHttp(node.port);
                 open.add(client);
                 assertThat(client.send("GET /events/stream HTTP/1.1\r\nHost: freno\r\n\r\n")

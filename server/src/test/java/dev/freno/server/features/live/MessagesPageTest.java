@@ -46,7 +46,7 @@ class MessagesPageTest {
                 + Arrays.stream(FailureKind.values())
                         .map(failure -> row(
                                 failure.text(),
-                                StoreLook.text(failure),
+                                StoreRenderer.describeFailure(failure),
                                 Advice.of(failure).cause(),
                                 Advice.of(failure).remedy()))
                         .collect(Collectors.joining());

@@ -68,7 +68,7 @@ class StoreLookTest {
     }
 
     private static ApiDescription api() {
-        try (InputStream file = StoreLook.class.getResourceAsStream("/dev/freno/site/pages/openapi.json")) {
+        try (InputStream file = StoreRenderer.class.getResourceAsStream("/dev/freno/site/pages/openapi.json")) {
             return new ApiDescription(new String(Objects.requireNonNull(file).readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -79,8 +79,8 @@ class StoreLookTest {
     private static Fields shown(StoreReport report) {
         LiveSnapshot snapshot = new LiveSnapshot(1);
         snapshot.begin(1);
-        StoreLook.put(snapshot, report, "main", List.of(), List.of(), new LoadHistory(1), NOW);
-        String answer = snapshot.since(null).json() + ",\"Id\":\"1\"}";
+        StoreRenderer.put(snapshot, report, "main", List.of(), List.of(), new LoadHistory(1), NOW);
+        String answer = snapshot.changesSince(null).json() + ",\"Id\":\"1\"}";
         assertThat(api().surprises("/now", "get", 200, answer)).isEmpty();
         return Objects.requireNonNull(Fields.of(answer)).all("Stores").getFirst();
     }

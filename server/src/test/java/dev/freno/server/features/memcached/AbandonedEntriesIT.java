@@ -38,7 +38,7 @@ class AbandonedEntriesIT {
         TestStore store = TestStore.of("s").joined().reads(0.25, 0);
         AtomicLong millis = new AtomicLong();
         Stores served = TestStore.served(store);
-        MemcacheServer writer = new MemcacheServer(
+        MemcacheWriter writer = new MemcacheWriter(
                 new MemcacheSettings(List.of(memcached.address()), "freno"),
                 memcached.address(),
                 served,
@@ -47,13 +47,13 @@ class AbandonedEntriesIT {
                 () -> true,
                 () -> TestStore.at(millis.get()));
         writer.tick();
-        long lastMillis = TestStore.FRESHNESS_MILLIS - Publication.LIFETIME.toMillis();
+        long lastMillis = TestStore.FRESHNESS_MILLIS - PublishableValue.LIFETIME.toMillis();
         Eventually.eventually("entry", SOON, () -> {
             millis.set(Math.min(lastMillis, millis.get() + 20));
             writer.tick();
             return memcached.get(KEY).isPresent();
         });
         Eventually.eventually("expiry", SOON, () -> memcached.get(KEY), Optional::isEmpty);
-        writer.retreat();
+        writer.deleteEntriesAndDisconnect();
     }
 }

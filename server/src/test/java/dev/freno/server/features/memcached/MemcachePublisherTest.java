@@ -7,7 +7,7 @@ import dev.freno.core.time.Moments;
 import dev.freno.lab.Eventually;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.counters.Numbers;
-import dev.freno.server.features.memcached.MemcacheSocket.Write;
+import dev.freno.server.features.memcached.MemcacheSocket.WriteCommand;
 import dev.freno.server.stores.check.Stores;
 import java.net.Socket;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@ResourceLock("log of MemcacheServer")
+@ResourceLock("log of MemcacheWriter")
 class MemcachePublisherTest {
     private static final long START = System.nanoTime();
     private static final Moments MOMENTS = () -> new Moment(System.nanoTime() - START, System.currentTimeMillis());
@@ -45,7 +45,7 @@ class MemcachePublisherTest {
     private MemcacheSocket remembering() {
         return new MemcacheSocket(new Socket()) {
             @Override
-            void execute(List<Write> batch) {
+            void execute(List<WriteCommand> batch) {
                 batch.forEach(write -> entries.compute(write.key(), (key, before) -> write.value()));
             }
 
@@ -72,18 +72,18 @@ class MemcachePublisherTest {
     })
     void serverOf_anyKey_isItsChecksumModuloTheServers(String key, long checksum) {
         for (int servers = 1; servers <= 7; servers++) {
-            assertThat(MemcacheServer.serverOf(key, servers)).isEqualTo((int) (checksum % servers));
+            assertThat(MemcacheWriter.serverIndexOf(key, servers)).isEqualTo((int) (checksum % servers));
         }
     }
 
     @Test
     void isKey_ofWhatMemcachedDoesNotTake_isFalse() {
-        assertThat(MemcacheServer.isKey("freno/mysql/" + "m".repeat(238))).isTrue();
-        assertThat(MemcacheServer.isKey("freno/mysql/" + "m".repeat(239))).isFalse();
-        assertThat(MemcacheServer.isKey("freno/mysql/" + "ß".repeat(120))).isFalse();
-        assertThat(MemcacheServer.isKey("freno/mysql/a b")).isFalse();
-        assertThat(MemcacheServer.isKey("freno/mysql/a\nb")).isFalse();
-        assertThat(MemcacheServer.isKey("freno/mysql/a\u007fb")).isFalse();
+        assertThat(MemcacheWriter.isValidKey("freno/mysql/" + "m".repeat(238))).isTrue();
+        assertThat(MemcacheWriter.isValidKey("freno/mysql/" + "m".repeat(239))).isFalse();
+        assertThat(MemcacheWriter.isValidKey("freno/mysql/" + "ß".repeat(120))).isFalse();
+        assertThat(MemcacheWriter.isValidKey("freno/mysql/a b")).isFalse();
+        assertThat(MemcacheWriter.isValidKey("freno/mysql/a\nb")).isFalse();
+        assertThat(MemcacheWriter.isValidKey("freno/mysql/a\u007fb")).isFalse();
     }
 
     /** {@code freno/mysql/main1} belongs to the first of three servers, {@code freno/mysql/main2} to the second. */
@@ -146,7 +146,7 @@ class MemcachePublisherTest {
 
     @Test
     void publisher_ofAStoreThatCannotBePublished_saysWhy() {
-        try (CapturedLog log = new CapturedLog(MemcacheServer.class)) {
+        try (CapturedLog log = new CapturedLog(MemcacheWriter.class)) {
             publisher(List.of("mc:1"), List.of(TestStore.of("a b")), (server, attempt) -> remembering())
                     .close();
             assertThat(log.lines())
@@ -158,7 +158,7 @@ class MemcachePublisherTest {
     @Test
     void publisher_ofAStoreWhoseValuesAreStaleTooSoon_saysSo() {
         TestStore hasty = TestStore.withFreshness("hasty", Duration.ofMillis(900));
-        try (CapturedLog log = new CapturedLog(MemcacheServer.class)) {
+        try (CapturedLog log = new CapturedLog(MemcacheWriter.class)) {
             publisher(List.of("mc:1"), List.of(hasty), (server, attempt) -> remembering())
                     .close();
             assertThat(log.lines())

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.freno.core.time.Moment;
 import dev.freno.server.CapturedLog;
 import dev.freno.server.counters.Numbers;
-import dev.freno.server.features.memcached.MemcacheSocket.Write;
+import dev.freno.server.features.memcached.MemcacheSocket.WriteCommand;
 import dev.freno.server.stores.check.Stores;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,23 +17,23 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-@ResourceLock("log of MemcacheServer")
+@ResourceLock("log of MemcacheWriter")
 class MemcacheServerTest {
     private static final String KEY = "freno/mysql/s";
     private static final String OTHER = "freno/mysql/t";
-    private static final long TICK = MemcacheServer.TICK.toMillis();
-    private static final long RETRY = MemcacheServer.RETRY.toMillis();
+    private static final long TICK = MemcacheWriter.TICK.toMillis();
+    private static final long RETRY = MemcacheWriter.RETRY.toMillis();
 
     private final ScriptedServer server = new ScriptedServer();
     private boolean isLeading = true;
     private Moment now = at(0);
     private final TestStore store = TestStore.of("s").joined();
     private final TestStore other = TestStore.of("t").joined();
-    private final MemcacheServer feed = feed(store, other);
+    private final MemcacheWriter feed = feed(store, other);
 
-    private MemcacheServer feed(TestStore... stores) {
+    private MemcacheWriter feed(TestStore... stores) {
         Stores served = TestStore.served(stores);
-        return new MemcacheServer(
+        return new MemcacheWriter(
                 new MemcacheSettings(List.of("mc:11211"), "freno"),
                 "mc:11211",
                 served,
@@ -43,23 +43,23 @@ class MemcacheServerTest {
                 () -> now);
     }
 
-    private static Write put(long atMillis, String decimals) {
-        return new Write(KEY, (EPOCH + atMillis) + ":" + decimals);
+    private static WriteCommand put(long atMillis, String decimals) {
+        return new WriteCommand(KEY, (EPOCH + atMillis) + ":" + decimals);
     }
 
-    private static Write delete(String key) {
-        return new Write(key, null);
+    private static WriteCommand delete(String key) {
+        return new WriteCommand(key, null);
     }
 
-    private static boolean isDelete(Write write) {
+    private static boolean isDelete(WriteCommand write) {
         return write.value() == null;
     }
 
-    private static boolean isPut(Write write) {
+    private static boolean isPut(WriteCommand write) {
         return write.value() != null;
     }
 
-    private void tick(MemcacheServer which, long millis) {
+    private void tick(MemcacheWriter which, long millis) {
         now = at(millis);
         which.tick();
     }
@@ -123,9 +123,9 @@ class MemcacheServerTest {
         assertThat(server.entries()).isEmpty();
         tick(2 + TICK);
         assertThat(server.takeWrites()).contains(delete(KEY));
-        tick(2 + MemcacheServer.DOUBT.toMillis());
+        tick(2 + MemcacheWriter.STALE_WRITE_WINDOW.toMillis());
         server.takeBatches();
-        tick(2 + MemcacheServer.DOUBT.toMillis() + TICK);
+        tick(2 + MemcacheWriter.STALE_WRITE_WINDOW.toMillis() + TICK);
         assertThat(server.takeWrites()).isEmpty();
     }
 
@@ -133,7 +133,7 @@ class MemcacheServerTest {
     @Test
     void tick_whenTheValueGrowsOld_stopsWritingInTimeAndDeletesWhenItIsStale() {
         publishFirst();
-        long last = FRESHNESS_MILLIS - Publication.LIFETIME.toMillis();
+        long last = FRESHNESS_MILLIS - PublishableValue.LIFETIME.toMillis();
         tick(last);
         assertThat(server.takeWrites()).contains(put(0, "0.250000"));
         tick(last + TICK);
@@ -167,7 +167,7 @@ class MemcacheServerTest {
     void tick_whenItNeverLed_doesNothing() {
         isLeading = false;
         tick(0);
-        feed.retreat();
+        feed.deleteEntriesAndDisconnect();
         assertThat(server.attempts()).isZero();
     }
 
@@ -208,7 +208,7 @@ class MemcacheServerTest {
     @Test
     void tick_whenAServerIsDown_triesAgainInTimeAndSaysSoOnce() {
         server.refuse(true);
-        try (CapturedLog log = new CapturedLog(MemcacheServer.class)) {
+        try (CapturedLog log = new CapturedLog(MemcacheWriter.class)) {
             for (long millis = 0; millis < 10 * RETRY; millis += 10) {
                 tick(millis);
             }
@@ -240,12 +240,12 @@ class MemcacheServerTest {
         List<TestStore> stores = new ArrayList<>(fresh(700));
         IntStream.range(700, 1_200)
                 .forEach(i -> stores.add(TestStore.of("m" + i).joined()));
-        MemcacheServer many = feed(stores.toArray(TestStore[]::new));
+        MemcacheWriter many = feed(stores.toArray(TestStore[]::new));
         tick(many, 0);
         server.takeBatches();
         tick(many, 10);
-        List<List<Write>> batches = server.takeBatches();
-        assertThat(batches).hasSize(3).allMatch(batch -> batch.size() <= MemcacheServer.MAX_BATCH);
+        List<List<WriteCommand>> batches = server.takeBatches();
+        assertThat(batches).hasSize(3).allMatch(batch -> batch.size() <= MemcacheWriter.MAX_BATCH);
         assertThat(batches.stream().flatMap(List::stream))
                 .hasSize(1_200)
                 .filteredOn(MemcacheServerTest::isPut)
@@ -255,8 +255,8 @@ class MemcacheServerTest {
     /** A value of the second batch was that of before the first one, however long the server took for it. */
     @Test
     void tick_whenABatchTakesLong_determinesAnewWhatIsInTheNext() {
-        List<TestStore> stores = fresh(2 * MemcacheServer.MAX_BATCH);
-        MemcacheServer many = feed(stores.toArray(TestStore[]::new));
+        List<TestStore> stores = fresh(2 * MemcacheWriter.MAX_BATCH);
+        MemcacheWriter many = feed(stores.toArray(TestStore[]::new));
         tick(many, 0);
         server.takeBatches();
         server.onBatch(() -> {
@@ -264,7 +264,7 @@ class MemcacheServerTest {
             now = at(400);
         });
         tick(many, 1);
-        List<List<Write>> batches = server.takeBatches();
+        List<List<WriteCommand>> batches = server.takeBatches();
         assertThat(batches).hasSize(2);
         assertThat(batches.getFirst()).allMatch(MemcacheServerTest::isPut);
         assertThat(batches.getLast()).isNotEmpty().allMatch(MemcacheServerTest::isDelete);
@@ -272,7 +272,7 @@ class MemcacheServerTest {
 
     @Test
     void tick_whenThisNodeCeasesToLeadWithinIt_deletesTheRest() {
-        MemcacheServer many = feed(fresh(2 * MemcacheServer.MAX_BATCH).toArray(TestStore[]::new));
+        MemcacheWriter many = feed(fresh(2 * MemcacheWriter.MAX_BATCH).toArray(TestStore[]::new));
         tick(many, 0);
         server.takeBatches();
         server.onBatch(() -> isLeading = false);
@@ -290,19 +290,19 @@ class MemcacheServerTest {
     void tick_whenThereIsNothingToWrite_looksNowAndThenWhetherTheServerIsThere() {
         tick(0);
         tick(10);
-        long quiet = 10 + MemcacheServer.DOUBT.toMillis() + MemcacheServer.IDLE.toMillis();
+        long quiet = 10 + MemcacheWriter.STALE_WRITE_WINDOW.toMillis() + MemcacheWriter.IDLE.toMillis();
         tick(quiet);
         assertThat(server.takeWrites()).last().isEqualTo(delete(KEY));
         tick(quiet + 10);
         assertThat(server.takeWrites()).isEmpty();
         server.failAfter(0);
-        tick(quiet + MemcacheServer.IDLE.toMillis());
+        tick(quiet + MemcacheWriter.IDLE.toMillis());
         assertThat(meter("connected")).isZero();
     }
 
     @Test
     void tick_whenToConnectTookLong_doubtsFromThenOn() {
-        long late = 2 * MemcacheServer.DOUBT.toMillis();
+        long late = 2 * MemcacheWriter.STALE_WRITE_WINDOW.toMillis();
         server.onConnect(() -> now = at(late));
         tick(0);
         tick(late + TICK);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.Memcached;
-import dev.freno.server.features.memcached.MemcacheSocket.Write;
+import dev.freno.server.features.memcached.MemcacheSocket.WriteCommand;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 class MemcacheSocketIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String KEY = "freno/mysql/s";
-    private static final List<Write> REMOVAL = List.of(new Write(KEY, null));
+    private static final List<WriteCommand> REMOVAL = List.of(new WriteCommand(KEY, null));
 
     private final MemcacheSocket.Connector connector = MemcacheSocket::connect;
     private Memcached memcached;
@@ -50,12 +50,12 @@ class MemcacheSocketIT {
 
     @Test
     void execute_ofALargeBatch_hasAllDoneWhenItReturns() throws IOException {
-        List<Write> puts = largest("1700000000000:1.000000");
-        List<Write> removals = largest(null);
+        List<WriteCommand> puts = largest("1700000000000:1.000000");
+        List<WriteCommand> removals = largest(null);
         try (MemcacheSocket connection = MemcacheSocket.connect(server, 0)) {
             connection.execute(puts);
             connection.execute(removals);
-            for (Write removal : removals) {
+            for (WriteCommand removal : removals) {
                 assertThat(memcached.get(removal.key())).isEmpty();
             }
             Eventually.eventually("all there", SOON, () -> {
@@ -68,7 +68,7 @@ class MemcacheSocketIT {
     @Test
     void connect_toANameOfLocalhost_isMade() throws IOException {
         try (MemcacheSocket connection = MemcacheSocket.connect(new InstanceKey("localhost", memcached.port()), 0)) {
-            connection.execute(List.of(new Write(KEY, null)));
+            connection.execute(List.of(new WriteCommand(KEY, null)));
         }
     }
 
@@ -84,7 +84,7 @@ class MemcacheSocketIT {
     @Test
     void execute_whenTheServerIsFrozen_failsInTime() throws IOException {
         memcached.freeze();
-        for (List<Write> batch : List.of(REMOVAL, largest("1700000000000:1.000000"))) {
+        for (List<WriteCommand> batch : List.of(REMOVAL, largest("1700000000000:1.000000"))) {
             try (MemcacheSocket connection = connector.connect(server, 0)) {
                 long began = System.nanoTime();
                 assertThatThrownBy(() -> connection.execute(batch))
@@ -96,9 +96,9 @@ class MemcacheSocketIT {
         memcached.thaw();
     }
 
-    private static List<Write> largest(@Nullable String value) {
-        return IntStream.range(0, MemcacheServer.MAX_BATCH)
-                .mapToObj(i -> new Write("k".repeat(240) + i, value))
+    private static List<WriteCommand> largest(@Nullable String value) {
+        return IntStream.range(0, MemcacheWriter.MAX_BATCH)
+                .mapToObj(i -> new WriteCommand("k".repeat(240) + i, value))
                 .toList();
     }
 

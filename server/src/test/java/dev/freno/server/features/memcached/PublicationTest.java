@@ -10,24 +10,24 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PublicationTest {
-    private static final long LIFETIME_MILLIS = Publication.LIFETIME.toMillis();
+    private static final long LIFETIME_MILLIS = PublishableValue.LIFETIME.toMillis();
 
-    private static Publication value(double value, long atNanos) {
-        return new Publication(value, atNanos, false);
+    private static PublishableValue value(double value, long atNanos) {
+        return new PublishableValue(value, atNanos, false);
     }
 
-    private static Publication late(double value, long atNanos) {
-        return new Publication(value, atNanos, true);
+    private static PublishableValue late(double value, long atNanos) {
+        return new PublishableValue(value, atNanos, true);
     }
 
-    private static @Nullable Publication of(TestStore store, long nowMillis) {
+    private static @Nullable PublishableValue of(TestStore store, long nowMillis) {
         return of(nowMillis, store);
     }
 
     /** The first of these stores. */
-    private static @Nullable Publication of(long nowMillis, TestStore... served) {
+    private static @Nullable PublishableValue of(long nowMillis, TestStore... served) {
         Stores stores = TestStore.served(served);
-        return Publication.of(served[0].live(), stores, TestStore.checker(stores), TestStore.at(nowMillis));
+        return PublishableValue.of(served[0].live(), stores, TestStore.checker(stores), TestStore.at(nowMillis));
     }
 
     @Test
@@ -103,12 +103,12 @@ class PublicationTest {
             Stores stores = TestStore.served(store);
             Checker checker = TestStore.checker(stores);
             stores.respect((key, nowNanos) -> false);
-            assertThat(Publication.of(store.live(), stores, checker, TestStore.at(10)))
+            assertThat(PublishableValue.of(store.live(), stores, checker, TestStore.at(10)))
                     .isNull();
         }
     }
 
-    private static @Nullable Publication of(TestStore store, TestStore required, long nowMillis) {
+    private static @Nullable PublishableValue of(TestStore store, TestStore required, long nowMillis) {
         return of(nowMillis, store, required);
     }
 

@@ -1,7 +1,7 @@
 package dev.freno.server.features.memcached;
 
 import dev.freno.core.store.InstanceKey;
-import dev.freno.server.features.memcached.MemcacheSocket.Write;
+import dev.freno.server.features.memcached.MemcacheSocket.WriteCommand;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /** A memcached that never forgets by itself, and a network that fails when the test says so. */
 final class ScriptedServer implements MemcacheSocket.Connector {
     private final Map<String, String> entries = new TreeMap<>();
-    private final List<List<Write>> batches = new ArrayList<>();
+    private final List<List<WriteCommand>> batches = new ArrayList<>();
     private Runnable onConnect = () -> {};
     private Runnable onBatch = () -> {};
     private boolean refuses;
@@ -30,7 +30,7 @@ final class ScriptedServer implements MemcacheSocket.Connector {
         open++;
         return new MemcacheSocket(new Socket()) {
             @Override
-            void execute(List<Write> batch) throws IOException {
+            void execute(List<WriteCommand> batch) throws IOException {
                 ScriptedServer.this.execute(batch);
             }
 
@@ -41,10 +41,10 @@ final class ScriptedServer implements MemcacheSocket.Connector {
         };
     }
 
-    private void execute(List<Write> batch) throws IOException {
+    private void execute(List<WriteCommand> batch) throws IOException {
         batches.add(List.copyOf(batch));
         onBatch.run();
-        for (Write write : batch) {
+        for (WriteCommand write : batch) {
             if (failAfter-- == 0) {
                 throw new IOException("gone");
             }
@@ -77,13 +77,13 @@ final class ScriptedServer implements MemcacheSocket.Connector {
     }
 
     /** What came since the last call. */
-    List<List<Write>> takeBatches() {
-        List<List<Write>> taken = List.copyOf(batches);
+    List<List<WriteCommand>> takeBatches() {
+        List<List<WriteCommand>> taken = List.copyOf(batches);
         batches.clear();
         return taken;
     }
 
-    List<Write> takeWrites() {
+    List<WriteCommand> takeWrites() {
         return takeBatches().stream().flatMap(List::stream).toList();
     }
 

@@ -47,7 +47,7 @@ class SharePollerTest {
 
     private void roundAt(long millis) {
         now = new Moment(millis * 1_000_000, 0);
-        poller.round();
+        poller.pollPeers();
     }
 
     private static Page says(long seconds) {

@@ -56,7 +56,7 @@ class SharedHealthTest {
         says("a", 4, 0);
         assertThat(health.isHealthy(MAIN, 5 * SECOND - 1)).isFalse();
         assertThat(health.isHealthy(MAIN, 5 * SECOND)).isTrue();
-        health.forget(5 * SECOND);
+        health.dropExpiredReports(5 * SECOND);
         assertThat(health.unhealthy()).isEmpty();
     }
 

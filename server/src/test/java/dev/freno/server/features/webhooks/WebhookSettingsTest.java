@@ -37,7 +37,7 @@ class WebhookSettingsTest {
 
     private List<WebhookSettings> webhooks(String webhooks) {
         return ConfigFixture.config(load(webhooks))
-                .settings(WebhookSettings.All.class)
+                .settings(WebhookSettings.AllWebhooks.class)
                 .webhooks();
     }
 

@@ -21,8 +21,8 @@ import dev.freno.lab.Eventually;
 import dev.freno.server.config.Secret;
 import dev.freno.server.events.Entry;
 import dev.freno.server.events.Event;
-import dev.freno.server.features.webhooks.Webhooks.Leader;
-import dev.freno.server.features.webhooks.Webhooks.Pace;
+import dev.freno.server.features.webhooks.Webhooks.DeliveryTiming;
+import dev.freno.server.features.webhooks.Webhooks.LeaderLocation;
 import dev.freno.server.net.HttpFetcher;
 import dev.freno.server.sources.StoreInventory.InventoryState;
 import dev.freno.server.stores.check.Refusal;
@@ -51,7 +51,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A real receiver of webhooks on this machine. The clock that says how long something lasts stands still. */
 class WebhooksTest {
-    private static final Pace QUICK = new Pace(
+    private static final DeliveryTiming QUICK = new DeliveryTiming(
             Duration.ofMillis(5),
             Duration.ofMillis(100),
             Duration.ofMillis(5),
@@ -74,7 +74,7 @@ class WebhooksTest {
     private volatile Predicate<String> refused = body -> false;
     private final AtomicInteger tries = new AtomicInteger();
     private final AtomicInteger looks = new AtomicInteger();
-    private volatile Leader leader = Leader.HERE;
+    private volatile LeaderLocation leader = LeaderLocation.HERE;
     private final AtomicLong seconds = new AtomicLong(1_000);
     private final Map<StoreKey, StoreReport> reports = new ConcurrentHashMap<>();
     private Vertx vertx;
@@ -101,7 +101,7 @@ class WebhooksTest {
         receiver.start();
         vertx = Vertx.vertx();
         webhooks = new Webhooks(
-                new Webhooks.Parts(
+                new Webhooks.SharedContext(
                         new HttpFetcher(vertx),
                         "freno1:10008",
                         () -> new Moment(seconds.get() * 1_000_000_000, seconds.get() * 1_000),
@@ -312,21 +312,21 @@ class WebhooksTest {
 
     @Test
     void nodeThatDoesNotLead_saysNothing_unlessNobodyLeads() {
-        leader = Leader.ELSEWHERE;
+        leader = LeaderLocation.ELSEWHERE;
         happens(refuses(MAIN1));
         happens(new Event.MembersChanged(List.of("x"), List.of(), List.of("x")));
         seconds.addAndGet(400);
         awaitLook();
         happens(new Event.StoreTakes(MAIN1, Duration.ofSeconds(400)));
         awaitLook();
-        leader = Leader.NOBODY;
+        leader = LeaderLocation.NOBODY;
         awaitLook();
         seconds.addAndGet(400);
         assertThat(await(1).text())
                 .isEqualTo(
                         "freno1:10008 sees no leader, so it allows no writes. If the other nodes see none either, no app"
                                 + " may write to any store.");
-        leader = Leader.ELSEWHERE;
+        leader = LeaderLocation.ELSEWHERE;
         assertThat(await(2).text()).isEqualTo("freno1:10008 sees a leader again.");
     }
 
@@ -339,10 +339,10 @@ class WebhooksTest {
         happens(fails("lag"));
         seconds.addAndGet(200);
         happens(new Event.LeadershipChanged(false));
-        leader = Leader.ELSEWHERE;
+        leader = LeaderLocation.ELSEWHERE;
         awaitLook();
         seconds.addAndGet(50);
-        leader = Leader.HERE;
+        leader = LeaderLocation.HERE;
         happens(new Event.LeadershipChanged(true));
         happens(refuses(MAIN1));
         awaitLook();
@@ -440,7 +440,7 @@ class WebhooksTest {
     /** Nobody heard of logins that a node refused while another one led, nor of those that were added only there. */
     @Test
     void event_thatOneNodeKnowsOf_isReportedWhoeverLeads() {
-        leader = Leader.ELSEWHERE;
+        leader = LeaderLocation.ELSEWHERE;
         tell(0, "access", "configuration");
         happens(new Event.AccessChanged(List.of("alice"), List.of(), List.of()));
         happens(new Event.LoginRefused(new Event.Sender("bob", "10.0.0.1", "10.0.0.1"), "wrong password"));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.freno.core.time.Moment;
-import dev.freno.server.features.writers.WriterTally.Askers;
+import dev.freno.server.features.writers.WriterTally.CheckingApps;
 import dev.freno.server.stores.probe.ServerSession.WrittenByAccount;
 import dev.freno.server.stores.report.Writers;
 import dev.freno.server.stores.report.Writers.Asks;
@@ -55,17 +55,17 @@ class WriterTallyTest {
         }
     }
 
-    private Writers present() {
-        return tally.present(new Askers(asked, leads), REFUSES, moment());
+    private Writers summarize() {
+        return tally.summarize(new CheckingApps(asked, leads), REFUSES, moment());
     }
 
     private @Nullable String named() {
-        Writer silent = present().silent();
+        Writer silent = summarize().silent();
         return silent == null ? null : silent.account();
     }
 
     private Writer writer(String account) {
-        return present().all().stream()
+        return summarize().all().stream()
                 .filter(writer -> writer.account().equals(account))
                 .findFirst()
                 .orElseThrow();
@@ -92,7 +92,7 @@ class WriterTallyTest {
     void present_whenTheStoreTakesWrites_namesNobody() {
         ask();
         write(5, Map.of("nightly_report", 4 * MEGABYTE));
-        assertThat(tally.present(new Askers(asked, leads), 0, moment()).silent())
+        assertThat(tally.summarize(new CheckingApps(asked, leads), 0, moment()).silent())
                 .isNull();
         assertThat(writer("nightly_report").asks()).isEqualTo(Asks.NO);
     }
@@ -105,7 +105,7 @@ class WriterTallyTest {
         assertThat(named()).isNull();
         assertThat(writer("batch_rw").asks()).isEqualTo(Asks.YES);
         assertThat(writer("shop").asks()).isEqualTo(Asks.NEED_NOT);
-        assertThat(present().all()).extracting(Writer::account).containsExactly("shop", "batch_rw");
+        assertThat(summarize().all()).extracting(Writer::account).containsExactly("shop", "batch_rw");
     }
 
     @Test
@@ -126,7 +126,7 @@ class WriterTallyTest {
         write(5, Map.of("batch", MEGABYTE));
         assertThat(named()).isNull();
         assertThat(writer("batch").asks()).isEqualTo(Asks.UNKNOWN);
-        assertThat(tally.present(new Askers(null, Duration.ofHours(1)), REFUSES, moment())
+        assertThat(tally.summarize(new CheckingApps(null, Duration.ofHours(1)), REFUSES, moment())
                         .silent())
                 .isNull();
     }
@@ -176,11 +176,11 @@ class WriterTallyTest {
 
         server = "two"; // restarted, or another one after a failover
         write(1, Map.of("batch", 500 * MEGABYTE));
-        assertThat(present().all()).isEmpty();
+        assertThat(summarize().all()).isEmpty();
         write(2, Map.of("batch", MEGABYTE));
         assertThat(named()).isNull();
 
-        tally.pause(); // another connection
+        tally.resetBaseline(); // another connection
         write(1, Map.of("batch", 500 * MEGABYTE));
         assertThat(writer("batch").total()).isEqualTo(2 * MEGABYTE);
     }
@@ -203,7 +203,7 @@ class WriterTallyTest {
     void present_whenServersThemselvesWrite_leavesThatOut() {
         ask();
         write(5, Map.of("system user", MEGABYTE, "rdsadmin", MEGABYTE, "batch", MEGABYTE));
-        assertThat(present().all()).extracting(Writer::account).containsExactly("batch");
+        assertThat(summarize().all()).extracting(Writer::account).containsExactly("batch");
     }
 
     @Test
@@ -212,7 +212,7 @@ class WriterTallyTest {
         Map<String, Long> all = new HashMap<>();
         IntStream.rangeClosed(1, 1_000).forEach(i -> all.put("tenant" + i, 1_000L * i));
         write(3, all);
-        assertThat(present().all())
+        assertThat(summarize().all())
                 .hasSize(10)
                 .first()
                 .extracting(Writer::account)
@@ -237,7 +237,7 @@ class WriterTallyTest {
                 } else if (chance == 1) {
                     host = "after restart " + i;
                 } else if (chance == 2) {
-                    run.pause();
+                    run.resetBaseline();
                 }
                 count(counts, "shop", busy * random.nextDouble());
                 count(counts, "batch", busy * random.nextDouble());
@@ -246,8 +246,8 @@ class WriterTallyTest {
                     count(counts, "tool" + other, random.nextInt(10) == 0 ? busy * random.nextDouble() : busy / 50);
                 }
                 run.add(new WrittenByAccount(Unit.BYTES, host, counts, 0), at);
-                Writers writers = run.present(
-                        new Askers(Map.of("batch", at / SECOND), Duration.ofHours(1)),
+                Writers writers = run.summarize(
+                        new CheckingApps(Map.of("batch", at / SECOND), Duration.ofHours(1)),
                         i * SECOND,
                         new Moment(at, at / 1_000_000));
                 assertThat(writers.silent()).as("seed %d, step %d", seed, i).isNull();

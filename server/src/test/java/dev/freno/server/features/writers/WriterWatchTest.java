@@ -18,15 +18,16 @@ class WriterWatchTest {
 
     @Test
     void writer_isTheOnlyServerThatFollowsNoOther() {
-        assertThat(WriterWatch.writer(Roles.NONE)).isNull();
-        assertThat(WriterWatch.writer(roles(Map.of(), Map.of(ONE, "")))).isEqualTo(ONE);
-        assertThat(WriterWatch.writer(roles(Map.of(), Map.of(ONE, "a", TWO, "a"))))
+        assertThat(WriterMonitor.findSolePrimary(Roles.NONE)).isNull();
+        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, ""))))
                 .isEqualTo(ONE);
-        assertThat(WriterWatch.writer(roles(Map.of(), Map.of(ONE, "a", TWO, "b"))))
+        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, "a", TWO, "a"))))
+                .isEqualTo(ONE);
+        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, "a", TWO, "b"))))
                 .isNull();
-        assertThat(WriterWatch.writer(roles(Map.of(), Map.of(ONE, "", TWO, ""))))
+        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(), Map.of(ONE, "", TWO, ""))))
                 .isNull();
-        assertThat(WriterWatch.writer(roles(Map.of(ONE, Set.of(TWO)), Map.of(ONE, "a", TWO, "b"))))
+        assertThat(WriterMonitor.findSolePrimary(roles(Map.of(ONE, Set.of(TWO)), Map.of(ONE, "a", TWO, "b"))))
                 .isEqualTo(TWO);
     }
 }

@@ -15,21 +15,21 @@ import org.jspecify.annotations.Nullable;
  * Sums up how long each app was throttled on one store. The history is added in chronological batches, so that only one
  * batch has to be in memory. Not thread-safe.
  */
-public final class HeldApps {
+public final class ThrottledTimeTally {
     /** Maximum number of apps tracked for one store; further apps are ignored. */
     static final int MAX_APPS = 2_000;
 
     private final long fromMillis;
     private final long toMillis;
-    private final @Nullable Trial trial;
-    private final Map<String, App> apps = new HashMap<>();
+    private final @Nullable ThresholdSimulation simulation;
+    private final Map<String, AppTotals> apps = new HashMap<>();
     private long knownFrom = Long.MAX_VALUE;
     private long refusedMillis;
     private long silentMillis;
 
     /** The running totals of one app's checks and throttled time. */
-    private static final class App {
-        HeldTime time = HeldTime.NONE;
+    private static final class AppTotals {
+        ThrottledTime time = ThrottledTime.NONE;
         long allowed;
         final Map<Reason, Long> refused = new EnumMap<>(Reason.class);
         final Map<InstanceKey, Long> hosts = new HashMap<>();
@@ -46,49 +46,56 @@ public final class HeldApps {
      * Creates an empty tally of throttled time.
      *
      * @param fromMillis start of the counted range; earlier steps in a batch are ignored
-     * @param trial another threshold to simulate, or null to count what really happened
+     * @param simulation another threshold to simulate, or null to count what really happened
      */
-    public HeldApps(long fromMillis, long toMillis, @Nullable Trial trial) {
+    public ThrottledTimeTally(long fromMillis, long toMillis, @Nullable ThresholdSimulation simulation) {
         this.fromMillis = fromMillis;
         this.toMillis = toMillis;
-        this.trial = trial;
+        this.simulation = simulation;
     }
 
     /** Adds the next batch of the store's history to the totals. */
-    public void add(Steps steps, StoreSeries store) {
+    public void add(TimeSteps steps, StoreSeries store) {
         store.apps().keySet().stream()
                 .filter(app -> apps.size() < MAX_APPS)
-                .forEach(app -> apps.computeIfAbsent(app, added -> new App()));
+                .forEach(app -> apps.computeIfAbsent(app, added -> new AppTotals()));
         for (int i = 0; i < steps.count(); i++) {
-            long millis = Math.min(steps.at(i + 1), toMillis) - Math.max(steps.at(i), fromMillis);
+            long millis = Math.min(steps.startOf(i + 1), toMillis) - Math.max(steps.startOf(i), fromMillis);
             if (millis > 0) {
-                add(store, i, Math.max(steps.at(i), fromMillis), millis);
+                add(store, i, Math.max(steps.startOf(i), fromMillis), millis);
             }
         }
     }
 
     private void add(StoreSeries store, int step, long atMillis, long millis) {
-        Trial.Step tried = trial == null ? Trial.Step.AS_IT_WAS : trial.judge(store, step, millis);
-        Finding worst = store.worst(step);
+        ThresholdSimulation.StepOutcome simulated = simulation == null
+                ? ThresholdSimulation.StepOutcome.AS_IT_WAS
+                : simulation.simulateStep(store, step, millis);
+        Finding worst = store.worstFinding(step);
         if (worst != null) {
             knownFrom = Math.min(knownFrom, atMillis);
             refusedMillis += StoreSeries.refuses(worst) ? millis : 0;
             silentMillis += StoreSeries.refuses(worst) && !worst.reason().hasValue() ? millis : 0;
         }
         InstanceKey ofStore = worst != null && StoreSeries.refuses(worst) ? worst.host() : null;
-        InstanceKey host = tried.host() == null ? ofStore : tried.host();
-        apps.forEach((name, app) -> add(app, store.apps().getOrDefault(name, Map.of()), step, millis, tried, host));
+        InstanceKey host = simulated.host() == null ? ofStore : simulated.host();
+        apps.forEach((name, app) -> add(app, store.apps().getOrDefault(name, Map.of()), step, millis, simulated, host));
     }
 
     private static void add(
-            App app, Map<Reason, int[]> checks, int step, long millis, Trial.Step tried, @Nullable InstanceKey host) {
+            AppTotals app,
+            Map<Reason, int[]> checks,
+            int step,
+            long millis,
+            ThresholdSimulation.StepOutcome simulated,
+            @Nullable InstanceKey host) {
         long refused = 0;
         long allowed = 0;
         boolean isByStore = false;
         for (Map.Entry<Reason, int[]> counted : checks.entrySet()) {
             int count = counted.getValue()[step];
             if (count > 0) {
-                Reason reason = wouldBe(counted.getKey(), tried.effect());
+                Reason reason = simulatedReason(counted.getKey(), simulated.effect());
                 CheckAnswer answer = CheckAnswer.of(reason);
                 if (answer == CheckAnswer.ALLOWED) {
                     allowed += count;
@@ -104,7 +111,7 @@ public final class HeldApps {
             app.isByRule = !isByStore;
             app.host = isByStore ? host : null;
         }
-        HeldTime before = app.time;
+        ThrottledTime before = app.time;
         app.time = before.after(millis, refused, allowed);
         long held = app.time.millis() - before.millis();
         if (app.isByRule) {
@@ -114,7 +121,7 @@ public final class HeldApps {
         }
     }
 
-    private static Reason wouldBe(Reason reason, Trial.Effect effect) {
+    private static Reason simulatedReason(Reason reason, ThresholdSimulation.CheckEffect effect) {
         return switch (effect) {
             case AS_IT_WAS -> reason;
             case REFUSED -> reason == Reason.OK ? Reason.THRESHOLD_EXCEEDED : reason;
@@ -142,34 +149,34 @@ public final class HeldApps {
     }
 
     /** Returns the apps that were throttled, ordered by throttled time, longest first. */
-    public List<HeldApp> held() {
+    public List<ThrottledApp> held() {
         return apps.entrySet().stream()
-                .map(app -> held(app.getKey(), app.getValue()))
+                .map(app -> summarize(app.getKey(), app.getValue()))
                 .filter(app -> app.refused() > 0)
-                .sorted(Comparator.comparingLong(HeldApp::millis)
-                        .thenComparingLong(HeldApp::refused)
+                .sorted(Comparator.comparingLong(ThrottledApp::millis)
+                        .thenComparingLong(ThrottledApp::refused)
                         .reversed()
-                        .thenComparing(HeldApp::app))
+                        .thenComparing(ThrottledApp::app))
                 .toList();
     }
 
     /** Returns the statistics of one app, or null if the app was never throttled. */
-    public @Nullable HeldApp of(String name) {
-        App app = apps.get(name);
-        HeldApp held = app == null ? null : held(name, app);
+    public @Nullable ThrottledApp of(String name) {
+        AppTotals app = apps.get(name);
+        ThrottledApp held = app == null ? null : summarize(name, app);
         return held == null || held.refused() == 0 ? null : held;
     }
 
-    private static HeldApp held(String name, App app) {
+    private static ThrottledApp summarize(String name, AppTotals app) {
         List<InstanceKey> longestFirst = app.hosts.entrySet().stream()
                 .sorted(Map.Entry.<InstanceKey, Long>comparingByValue()
                         .reversed()
                         .thenComparing(Map.Entry.comparingByKey()))
-                .limit(HeldApp.MAX_HOSTS)
+                .limit(ThrottledApp.MAX_HOSTS)
                 .map(Map.Entry::getKey)
                 .toList();
         long refused = app.refused.values().stream().mapToLong(Long::longValue).sum();
-        return new HeldApp(
+        return new ThrottledApp(
                 name,
                 refused,
                 app.allowed,

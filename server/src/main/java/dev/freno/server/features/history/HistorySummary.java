@@ -15,21 +15,26 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Summarizes a store's history in a few sentences that can be pasted into a chat. Pure. */
-public final class Summary {
+public final class HistorySummary {
     private static final int MAX_NAMED = 4;
     private static final long MINUTE = 60_000;
 
-    private final Steps steps;
-    private final HeldApps tally;
+    private final TimeSteps steps;
+    private final ThrottledTimeTally tally;
     private final long toMillis;
     private final DateTimeFormatter clock;
     private final String zone;
     private final Function<String, @Nullable String> units;
 
     /** The store's worst finding in the time step that starts at {@code atMillis}. */
-    private record Worst(long atMillis, Finding finding) {}
+    private record WorstFinding(long atMillis, Finding finding) {}
 
-    private Summary(Steps steps, HeldApps tally, long toMillis, ZoneId zone, Function<String, @Nullable String> units) {
+    private HistorySummary(
+            TimeSteps steps,
+            ThrottledTimeTally tally,
+            long toMillis,
+            ZoneId zone,
+            Function<String, @Nullable String> units) {
         this.tally = tally;
         this.units = units;
         this.steps = steps;
@@ -54,133 +59,140 @@ public final class Summary {
      */
     public static String of(
             String name,
-            Steps steps,
+            TimeSteps steps,
             StoreSeries store,
-            HeldApps tally,
+            ThrottledTimeTally tally,
             long toMillis,
             ZoneId zone,
             Function<String, @Nullable String> units) {
-        List<HeldApp> held = tally.held();
+        List<ThrottledApp> held = tally.held();
         String apps = store.apps().isEmpty()
                 ? " No app asked."
                 : held.isEmpty()
                         ? " No app was held."
                         : " Held: "
-                                + names(held.stream()
-                                        .map(app -> app.app() + " for " + time(app.millis()))
+                                + joinNames(held.stream()
+                                        .map(app -> app.app() + " for " + formatDuration(app.millis()))
                                         .toList())
                                 + ".";
-        return new Summary(steps, tally, toMillis, zone, units).text(name, store) + apps;
+        return new HistorySummary(steps, tally, toMillis, zone, units).describeStore(name, store) + apps;
     }
 
-    private String text(String name, StoreSeries store) {
-        List<Worst> known = new ArrayList<>();
+    private String describeStore(String name, StoreSeries store) {
+        List<WorstFinding> recorded = new ArrayList<>();
         for (int i = 0; i < steps.count(); i++) {
-            Finding worst = store.worst(i);
+            Finding worst = store.worstFinding(i);
             if (worst != null) {
-                known.add(new Worst(steps.at(i), worst));
+                recorded.add(new WorstFinding(steps.startOf(i), worst));
             }
         }
-        List<Worst> refused =
-                known.stream().filter(step -> StoreSeries.refuses(step.finding)).toList();
-        if (known.isEmpty()) {
-            return "Nothing is known of " + name + " from " + at(steps.fromMillis()) + " to " + at(toMillis) + zone
-                    + ".";
+        List<WorstFinding> refused = recorded.stream()
+                .filter(step -> StoreSeries.refuses(step.finding))
+                .toList();
+        if (recorded.isEmpty()) {
+            return "Nothing is known of " + name + " from " + formatTime(steps.fromMillis()) + " to "
+                    + formatTime(toMillis) + zone + ".";
         }
-        String range = range(known);
+        String range = describeRange(recorded);
         if (refused.isEmpty()) {
             // Do not claim that the store allowed writes: a store that it requires may have refused them.
             return name + " was within its thresholds " + range + ".";
         }
         long shownMillis = refused.size() * steps.stepMillis();
         long refusedMillis = Math.min(shownMillis, tally.refusedMillis());
-        boolean isAll = refused.size() == known.size() && shownMillis - refusedMillis < MINUTE;
-        String first = at(refused.getFirst().atMillis);
-        String last = end(refused);
+        boolean isAll = refused.size() == recorded.size() && shownMillis - refusedMillis < MINUTE;
+        String first = formatTime(refused.getFirst().atMillis);
+        String last = formatEnd(refused);
         String when = isAll && refusedMillis >= MINUTE
                 ? range
-                : "for " + time(refusedMillis)
+                : "for " + formatDuration(refusedMillis)
                         + (first.equals(last) ? " at " + first : " between " + first + " and " + last) + zone;
-        return name + " refused writes " + when + "." + causes(refused);
+        return name + " refused writes " + when + "." + describeCauses(refused);
     }
 
     /**
      * Describes the range from the first to the last recorded time step, and any gaps in it, such as when no node was
      * running.
      */
-    private String range(List<Worst> known) {
-        long fromMillis = known.getFirst().atMillis;
-        long unknownMillis = known.getLast().atMillis - fromMillis - (known.size() - 1) * steps.stepMillis();
-        String range = "from " + at(fromMillis) + " to " + end(known) + zone;
+    private String describeRange(List<WorstFinding> recorded) {
+        long fromMillis = recorded.getFirst().atMillis;
+        long unknownMillis = recorded.getLast().atMillis - fromMillis - (recorded.size() - 1) * steps.stepMillis();
+        String range = "from " + formatTime(fromMillis) + " to " + formatEnd(recorded) + zone;
         return unknownMillis == 0
                 ? "all the time " + range
-                : range + "; nothing is known of " + time(unknownMillis) + " in between";
+                : range + "; nothing is known of " + formatDuration(unknownMillis) + " in between";
     }
 
     /**
      * Describes why writes were refused. The worst measured value comes first, because a briefly missing value, as at
      * node startup, matters less.
      */
-    private String causes(List<Worst> refused) {
-        List<Worst> measured = refused.stream()
+    private String describeCauses(List<WorstFinding> refused) {
+        List<WorstFinding> measured = refused.stream()
                 .filter(step -> step.finding.reason().hasValue())
                 .toList();
-        List<Worst> silent = refused.stream()
+        List<WorstFinding> silent = refused.stream()
                 .filter(step -> !step.finding.reason().hasValue())
                 .toList();
         long silentMillis = Math.min(silent.size() * steps.stepMillis(), tally.silentMillis());
         String worst = measured.stream()
                 .reduce((one, other) -> StoreSeries.isWorse(other.finding, one.finding) ? other : one)
-                .map(this::value)
+                .map(this::describeWorstValue)
                 .orElse("");
-        return worst.isEmpty() || silentMillis >= MINUTE ? worst + silence(silent.getFirst(), silentMillis) : worst;
+        return worst.isEmpty() || silentMillis >= MINUTE
+                ? worst + describeMissingValue(silent.getFirst(), silentMillis)
+                : worst;
     }
 
-    private String value(Worst worst) {
+    private String describeWorstValue(WorstFinding worst) {
         Finding finding = worst.finding;
-        return " The worst was " + finding.host() + " at " + at(worst.atMillis) + ": "
-                + amount(finding.value(), finding) + metric(finding) + ", the threshold is "
-                + amount(finding.threshold(), finding) + ".";
+        return " The worst was " + finding.host() + " at " + formatTime(worst.atMillis) + ": "
+                + formatAmount(finding.value(), finding) + metricSuffix(finding) + ", the threshold is "
+                + formatAmount(finding.threshold(), finding) + ".";
     }
 
-    private String silence(Worst first, long millis) {
+    private String describeMissingValue(WorstFinding first, long millis) {
         Finding finding = first.finding;
-        return (finding.host() == null ? " No host counted" : " " + finding.host() + " had no value" + metric(finding))
-                + (millis < MINUTE ? "" : " for " + time(millis) + ", first") + " at " + at(first.atMillis) + ".";
+        return (finding.host() == null
+                        ? " No host counted"
+                        : " " + finding.host() + " had no value" + metricSuffix(finding))
+                + (millis < MINUTE ? "" : " for " + formatDuration(millis) + ", first") + " at "
+                + formatTime(first.atMillis)
+                + ".";
     }
 
     /** Returns " of " and the metric's name, or nothing for the default metric of a store with a single metric. */
-    private static String metric(Finding finding) {
+    private static String metricSuffix(Finding finding) {
         return finding.metric().equals(MetricSpec.DEFAULT_NAME) ? "" : " of " + finding.metric();
     }
 
-    private static String names(List<String> all) {
+    private static String joinNames(List<String> all) {
         boolean fits = all.size() <= MAX_NAMED;
         List<String> named = fits ? all.subList(0, all.size() - 1) : all.subList(0, MAX_NAMED - 1);
         String last = fits ? all.getLast() : all.size() - named.size() + " more";
         return named.isEmpty() ? last : String.join(", ", named) + " and " + last;
     }
 
-    private String amount(double value, Finding finding) {
+    private String formatAmount(double value, Finding finding) {
         String unit = units.apply(finding.metric());
         return unit == null
-                ? BigDecimal.valueOf(StoreSeries.shown(value))
+                ? BigDecimal.valueOf(StoreSeries.roundForDisplay(value))
                         .stripTrailingZeros()
                         .toPlainString()
                 : EventText.amount(value, unit);
     }
 
     /** Formats the end time of the last of the given time steps. */
-    private String end(List<Worst> some) {
-        return at(Math.min(toMillis, some.getLast().atMillis + steps.stepMillis()));
+    private String formatEnd(List<WorstFinding> some) {
+        return formatTime(Math.min(toMillis, some.getLast().atMillis + steps.stepMillis()));
     }
 
-    private String at(long millis) {
+    private String formatTime(long millis) {
         return clock.format(Instant.ofEpochMilli(millis));
     }
 
     /** Formats a duration as "40 s", "25 min" or "3 h 10 min". */
-    static String time(long millis) {
+    static String formatDuration(long millis) {
         long minutes = Math.round((double) millis / MINUTE);
         if (millis < MINUTE) {
             return millis / 1000 + " s";

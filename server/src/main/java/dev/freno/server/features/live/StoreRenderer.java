@@ -32,14 +32,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the current state of a store and its hosts as a JSON fragment of the {@link LiveSnapshot}. Pure. */
-public final class StoreLook {
+public final class StoreRenderer {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long OLD_INVENTORY_NANOS = Duration.ofMinutes(2).toNanos();
 
     /** Each store is resent at least once in this many load-history steps, so that the client's chart stays current. */
-    private static final int STEPS_UNTOLD = 6;
+    private static final int RESEND_STEPS = 6;
 
-    private StoreLook() {}
+    private StoreRenderer() {}
 
     /**
      * One host's state for one metric, as the web page shows it.
@@ -49,7 +49,7 @@ public final class StoreLook {
      * @param detail further explanation of the value or of the failure
      * @param why the {@link HostStatus} that excludes the host from the store's value; null if the host counts
      */
-    private record Host(
+    private record HostRow(
             String name,
             @Nullable Double value,
             @Nullable Long ageMillis,
@@ -88,23 +88,25 @@ public final class StoreLook {
                 ? null
                 : decisive.host().toString();
         String failure = decisive.failure() != null
-                ? text(decisive.failure())
+                ? describeFailure(decisive.failure())
                 : decisive.reason() == Reason.READ_ONLY
                         ? "is read-only"
                         : blocker != null
                                 ? "it requires " + blocker.store().name() + ", which refuses writes"
                                 : isRefusedElsewhere
                                         ? "another group of the share domain reports it as unhealthy"
-                                        : worst == null ? withoutHosts(report.inventory(), verdict.reason()) : null;
+                                        : worst == null
+                                                ? explainMissingHosts(report.inventory(), verdict.reason())
+                                                : null;
         Cause cause = verdict.allows() ? null : report.cause(decisive);
         String hint = cause == null
                 ? hint(report, now)
                 : Advice.of(cause).plainRemedy().replaceFirst("\\.$", "");
         Long since = history.sinceMillis(report.refusal(), now);
-        List<Host> hosts = report.hosts(metric, now).stream()
-                .map(host -> host(host, metric, dormant, report.failsSinceNanos(metric, host.host()), now))
+        List<HostRow> hosts = report.hosts(metric, now).stream()
+                .map(host -> toHostRow(host, metric, dormant, report.failsSinceNanos(metric, host.host()), now))
                 .toList();
-        Map<MetricSpec, List<Host>> others = new LinkedHashMap<>();
+        Map<MetricSpec, List<HostRow>> others = new LinkedHashMap<>();
         // Find the first metric that is read from the replicas, even if a metric of the primary comes before it.
         MetricSpec first = state.spec().metrics().stream()
                 .filter(one -> one.ask().isOfHosts())
@@ -119,7 +121,7 @@ public final class StoreLook {
                         report.hosts(other, now).stream()
                                 .filter(follower -> other.ask() != Ask.FOLLOWERS
                                         || follower.host().port() == InstanceKey.NO_PORT)
-                                .map(follower -> host(
+                                .map(follower -> toHostRow(
                                         follower, other, dormant, report.failsSinceNanos(other, follower.host()), now))
                                 .toList());
             }
@@ -127,12 +129,12 @@ public final class StoreLook {
 
         // Resend the store when any of these values changes. Ages and small changes are ignored, and so is the worst
         // host of a healthy store.
-        List<@Nullable Object> look = new ArrayList<@Nullable Object>(Arrays.<@Nullable Object>asList(
+        List<@Nullable Object> changeKey = new ArrayList<@Nullable Object>(Arrays.<@Nullable Object>asList(
                 shortName,
                 metric,
                 verdict.reason(),
                 verdict.reason() == Reason.OK ? null : worst,
-                notch(value, decisive.threshold()),
+                quantize(value, decisive.threshold()),
                 since,
                 failure,
                 hint,
@@ -140,13 +142,13 @@ public final class StoreLook {
                 held,
                 report.notes().stream().map(StoreNote::look).toList(),
                 history.last(),
-                (history.step() + Math.floorMod(name.hashCode(), STEPS_UNTOLD)) / STEPS_UNTOLD));
-        hosts.forEach(host -> look.add(Arrays.asList(
-                host.name, notch(host.value, decisive.threshold()), host.failure, host.detail, host.why)));
-        others.forEach((other, followers) -> followers.forEach(host ->
-                look.add(Arrays.asList(host.name, notch(host.value, other.threshold()), host.failure, host.why))));
+                (history.step() + Math.floorMod(name.hashCode(), RESEND_STEPS)) / RESEND_STEPS));
+        hosts.forEach(host -> changeKey.add(Arrays.asList(
+                host.name, quantize(host.value, decisive.threshold()), host.failure, host.detail, host.why)));
+        others.forEach((other, followers) -> followers.forEach(host -> changeKey.add(
+                Arrays.asList(host.name, quantize(host.value, other.threshold()), host.failure, host.why))));
 
-        snapshot.stores.put(name, look, () -> {
+        snapshot.stores.put(name, changeKey, () -> {
             JsonWriter json = JsonWriter.object().put("Name", name).put("Short", shortName);
             if (verdict.findings().size() > 1) {
                 json.put("Metric", metric.name());
@@ -188,8 +190,8 @@ public final class StoreLook {
      */
     static void putUnreadable(
             LiveSnapshot snapshot, StoreKey store, String shortName, LoadHistory history, @Nullable Long since) {
-        List<@Nullable Object> look = Arrays.<@Nullable Object>asList(shortName, since, history.step());
-        snapshot.stores.put(store.toString(), look, () -> {
+        List<@Nullable Object> changeKey = Arrays.<@Nullable Object>asList(shortName, since, history.step());
+        snapshot.stores.put(store.toString(), changeKey, () -> {
             String why = "freno cannot show it because of a bug: see the log of this node";
             JsonWriter json = JsonWriter.object()
                     .put("Name", store)
@@ -206,7 +208,7 @@ public final class StoreLook {
         });
     }
 
-    private static JsonWriter put(JsonWriter json, Host host) {
+    private static JsonWriter put(JsonWriter json, HostRow host) {
         return json.put("Name", host.name)
                 .put("Value", host.value)
                 .put("AgeMillis", host.ageMillis)
@@ -219,7 +221,7 @@ public final class StoreLook {
      * Quantizes a value for change detection, in steps of 5 % of the threshold, or about 5 % of the value above the
      * threshold.
      */
-    private static @Nullable Long notch(@Nullable Double value, double threshold) {
+    private static @Nullable Long quantize(@Nullable Double value, double threshold) {
         if (value == null) {
             return null;
         }
@@ -227,7 +229,7 @@ public final class StoreLook {
         return Math.round(20 * (load <= 1 ? load : 1 + Math.log(load)));
     }
 
-    private static Host host(
+    private static HostRow toHostRow(
             HostReading host, MetricSpec metric, boolean dormant, @Nullable Long failingSinceNanos, Moment now) {
         String name = host.host().toString();
         HostStatus status = host.status(metric.freshnessNanos(), now.nanos());
@@ -235,8 +237,8 @@ public final class StoreLook {
         return switch (host.reading()) {
             case Reading.Value value -> {
                 long age = Math.max(0, now.nanos() - value.atNanos());
-                String failure = age > metric.freshnessNanos() && !dormant ? text(FailureKind.STALE) : null;
-                yield new Host(
+                String failure = age > metric.freshnessNanos() && !dormant ? describeFailure(FailureKind.STALE) : null;
+                yield new HostRow(
                         name,
                         value.value(),
                         age / NANOS_PER_MILLI,
@@ -247,9 +249,9 @@ public final class StoreLook {
             case Reading.Failure failure -> {
                 long since = failingSinceNanos == null ? failure.atNanos() : failingSinceNanos;
                 long age = (now.nanos() - since) / NANOS_PER_MILLI;
-                yield new Host(name, null, Math.max(0, age), text(failure.kind()), failure.detail(), why);
+                yield new HostRow(name, null, Math.max(0, age), describeFailure(failure.kind()), failure.detail(), why);
             }
-            case null -> new Host(name, null, null, null, null, why);
+            case null -> new HostRow(name, null, null, null, null, why);
         };
     }
 
@@ -257,7 +259,7 @@ public final class StoreLook {
      * Explains why none of a store's hosts counts towards its value. Returns null if a host counts or the cause is
      * unknown.
      */
-    private static @Nullable String withoutHosts(InventoryState inventory, Reason reason) {
+    private static @Nullable String explainMissingHosts(InventoryState inventory, Reason reason) {
         if (inventory.isFailing()) {
             return inventory.hosts() == 0 ? "it has no hosts yet: " + inventory.failure() : null;
         }
@@ -296,7 +298,7 @@ public final class StoreLook {
     }
 
     /** Describes a probe failure as a phrase that follows the host's name, such as "cannot be reached". */
-    static String text(FailureKind failure) {
+    static String describeFailure(FailureKind failure) {
         return switch (failure) {
             case CONNECT -> "cannot be reached";
             case TIMEOUT -> "does not answer in time";

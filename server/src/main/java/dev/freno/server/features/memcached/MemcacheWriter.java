@@ -6,7 +6,7 @@ import dev.freno.core.store.StoreKey;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.Moments;
 import dev.freno.server.counters.MetricWriter;
-import dev.freno.server.features.memcached.MemcacheSocket.Write;
+import dev.freno.server.features.memcached.MemcacheSocket.WriteCommand;
 import dev.freno.server.net.Outage;
 import dev.freno.server.net.Worker;
 import dev.freno.server.stores.check.Checker;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * it gets any values. A frozen server that accepts connections without reading therefore buffers at most one batch of
  * values, from before it froze.
  */
-final class MemcacheServer {
+final class MemcacheWriter {
     /**
      * Interval between writes. It is short because memcached expires entries on whole seconds of its own clock, so an
      * entry can vanish right after it was written.
@@ -57,13 +57,13 @@ final class MemcacheServer {
      * How long an entry without a valid value keeps being deleted after the last write or a new connection. In this
      * time, a stale write from another node or from a network buffer may still arrive.
      */
-    static final Duration DOUBT = Duration.ofSeconds(3);
+    static final Duration STALE_WRITE_WINDOW = Duration.ofSeconds(3);
 
     /** The maximum key length that memcached accepts. */
     private static final int MAX_KEY_BYTES = 250;
 
     private static final int DECIMALS = 6;
-    private static final Logger LOG = LoggerFactory.getLogger(MemcacheServer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemcacheWriter.class);
 
     private final MemcacheSettings settings;
     private final String name;
@@ -74,8 +74,8 @@ final class MemcacheServer {
     private final Moments moments;
     private final Worker worker;
 
-    private final Map<String, Entry> entries = new LinkedHashMap<>();
-    private List<LiveStore> known = List.of();
+    private final Map<String, StoreEntry> entries = new LinkedHashMap<>();
+    private List<LiveStore> lastStores = List.of();
     private @Nullable MemcacheSocket connection;
     private int attempts;
     private long nextAttemptNanos;
@@ -84,13 +84,13 @@ final class MemcacheServer {
 
     private volatile boolean isUsed;
     private volatile boolean isConnected;
-    private volatile long shownEntries;
+    private volatile long publishedEntries;
     private final LongAdder sets = new LongAdder();
     private final LongAdder deletes = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
     /** The state of one store's entry in memcached. */
-    private final class Entry {
+    private final class StoreEntry {
         private final String key;
         private final StoreKey store;
 
@@ -100,17 +100,17 @@ final class MemcacheServer {
         /** The value as text, cached because formatting it for every write would dominate the cost of publishing. */
         private String decimals = "";
 
-        private long doubtUntilNanos;
+        private long mayExistUntilNanos;
 
-        private Entry(String key, StoreKey store) {
+        private StoreEntry(String key, StoreKey store) {
             this.key = key;
             this.store = store;
         }
 
         /** Returns the set or delete command that this entry needs now, or null for none. */
-        private @Nullable Write due(Moment now) {
+        private @Nullable WriteCommand pendingCommand(Moment now) {
             LiveStore live = stores.find(store);
-            Publication found = live == null ? null : Publication.of(live, stores, checker, now);
+            PublishableValue found = live == null ? null : PublishableValue.of(live, stores, checker, now);
             if (found != null && !found.isLate()) {
                 if (found.value() != value) {
                     value = found.value();
@@ -118,27 +118,27 @@ final class MemcacheServer {
                             .setScale(DECIMALS, RoundingMode.HALF_EVEN)
                             .toPlainString();
                 }
-                doubtUntilNanos = now.nanos() + DOUBT.toNanos();
-                return new Write(key, now.epochMillisOf(found.atNanos()) + ":" + decimals);
+                mayExistUntilNanos = now.nanos() + STALE_WRITE_WINDOW.toNanos();
+                return new WriteCommand(key, now.epochMillisOf(found.atNanos()) + ":" + decimals);
             }
             // A value that is about to become stale is neither rewritten nor deleted, because its entry expires in
             // time.
             boolean isLeft = found != null && found.value() == value;
-            return isLeft || !isInDoubt(now) ? null : delete();
+            return isLeft || !mayStillExist(now) ? null : delete();
         }
 
-        private Write delete() {
+        private WriteCommand delete() {
             value = Double.NaN;
-            return new Write(key, null);
+            return new WriteCommand(key, null);
         }
 
-        private boolean isInDoubt(Moment now) {
-            return now.nanos() < doubtUntilNanos;
+        private boolean mayStillExist(Moment now) {
+            return now.nanos() < mayExistUntilNanos;
         }
 
-        private boolean isShown(Moment now) {
-            long writtenNanos = doubtUntilNanos - DOUBT.toNanos();
-            return !Double.isNaN(value) && now.nanos() - writtenNanos < Publication.LIFETIME.toNanos();
+        private boolean isPublished(Moment now) {
+            long writtenNanos = mayExistUntilNanos - STALE_WRITE_WINDOW.toNanos();
+            return !Double.isNaN(value) && now.nanos() - writtenNanos < PublishableValue.LIFETIME.toNanos();
         }
     }
 
@@ -149,7 +149,7 @@ final class MemcacheServer {
      *     positions
      * @param leading whether this node is currently the leader; polled continuously
      */
-    MemcacheServer(
+    MemcacheWriter(
             MemcacheSettings settings,
             String name,
             Stores stores,
@@ -165,7 +165,7 @@ final class MemcacheServer {
         this.leading = leading;
         this.moments = moments;
         this.worker = new Worker("freno-memcached-" + name, moments);
-        findStores(moments.now());
+        trackStores(moments.now());
     }
 
     String name() {
@@ -181,14 +181,14 @@ final class MemcacheServer {
      * Returns the index of the memcached server that holds a key: the key's CRC-32 (IEEE) modulo the number of servers,
      * as in gomemcache.
      */
-    static int serverOf(String key, int servers) {
+    static int serverIndexOf(String key, int servers) {
         CRC32 checksum = new CRC32();
         checksum.update(key.getBytes(StandardCharsets.UTF_8));
         return (int) (checksum.getValue() % servers);
     }
 
     /** Returns whether a text is a valid memcached key: at most 250 bytes, without spaces or control characters. */
-    static boolean isKey(String text) {
+    static boolean isValidKey(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length <= MAX_KEY_BYTES
                 && text.chars().allMatch(c -> c > ' ' && c != 0x7f);
     }
@@ -198,15 +198,15 @@ final class MemcacheServer {
      * may still hold it.
      */
     @SuppressWarnings("ReferenceEquality") // the list is replaced whenever the stores change
-    private void findStores(Moment now) {
-        entries.values().removeIf(entry -> !entry.isInDoubt(now) && stores.find(entry.store) == null);
+    private void trackStores(Moment now) {
+        entries.values().removeIf(entry -> !entry.mayStillExist(now) && stores.find(entry.store) == null);
         List<LiveStore> all = stores.all();
-        if (all != known) {
-            known = all;
+        if (all != lastStores) {
+            lastStores = all;
             for (LiveStore store : all) {
                 String key = settings.path() + "/" + store.key();
                 if (settings.servers()
-                        .get(serverOf(key, settings.servers().size()))
+                        .get(serverIndexOf(key, settings.servers().size()))
                         .equals(name)) {
                     add(key, store, now);
                 }
@@ -216,22 +216,22 @@ final class MemcacheServer {
     }
 
     private void add(String key, LiveStore store, Moment now) {
-        if (!isKey(key)) {
+        if (!isValidKey(key)) {
             LOG.warn("{}: not published, '{}' is not a key that memcached takes", store.key(), key);
             return;
         }
         for (MetricSpec metric : store.state().spec().metrics()) {
-            if (!metric.watch() && metric.freshnessNanos() <= Publication.LIFETIME.toNanos()) {
+            if (!metric.watch() && metric.freshnessNanos() <= PublishableValue.LIFETIME.toNanos()) {
                 LOG.warn(
                         "{}: not published, memcached keeps a value for up to {} ms and metric {} is stale after {} ms",
                         store.key(),
-                        Publication.LIFETIME.toMillis(),
+                        PublishableValue.LIFETIME.toMillis(),
                         metric.name(),
                         metric.freshnessNanos() / 1_000_000);
             }
         }
-        entries.computeIfAbsent(key, added -> new Entry(key, store.key())).doubtUntilNanos =
-                now.nanos() + DOUBT.toNanos();
+        entries.computeIfAbsent(key, added -> new StoreEntry(key, store.key())).mayExistUntilNanos =
+                now.nanos() + STALE_WRITE_WINDOW.toNanos();
     }
 
     /** Starts the periodic writes to memcached. Called once. */
@@ -245,9 +245,9 @@ final class MemcacheServer {
      */
     void tick() {
         Moment now = moments.now();
-        findStores(now);
+        trackStores(now);
         if (entries.isEmpty() || !leading.getAsBoolean()) {
-            retreat();
+            deleteEntriesAndDisconnect();
             return;
         }
         try {
@@ -262,7 +262,7 @@ final class MemcacheServer {
                 LOG.warn(
                         "memcached {}: {}; the values of {} stores are missing there, trying again every {} ms",
                         name,
-                        text(e),
+                        describeError(e),
                         entries.size(),
                         RETRY.toMillis());
             }
@@ -279,8 +279,8 @@ final class MemcacheServer {
         outage.ends();
         LOG.info("memcached {}: connected, the values of {} stores go there", name, entries.size());
         // Read the clock again, because connecting may have taken a long time.
-        long doubtUntilNanos = moments.now().nanos() + DOUBT.toNanos();
-        entries.values().forEach(entry -> entry.doubtUntilNanos = doubtUntilNanos);
+        long mayExistUntilNanos = moments.now().nanos() + STALE_WRITE_WINDOW.toNanos();
+        entries.values().forEach(entry -> entry.mayExistUntilNanos = mayExistUntilNanos);
     }
 
     private void write(MemcacheSocket open) throws IOException {
@@ -289,8 +289,9 @@ final class MemcacheServer {
         if (now.nanos() - lastWriteNanos >= IDLE.toNanos()) {
             execute(open, List.of(entries.values().iterator().next().delete()));
         }
-        shownEntries =
-                entries.values().stream().filter(entry -> entry.isShown(now)).count();
+        publishedEntries = entries.values().stream()
+                .filter(entry -> entry.isPublished(now))
+                .count();
     }
 
     /**
@@ -299,13 +300,13 @@ final class MemcacheServer {
      * stale.
      */
     private void execute(MemcacheSocket open, boolean deletesAll) throws IOException {
-        List<Entry> all = List.copyOf(entries.values());
+        List<StoreEntry> all = List.copyOf(entries.values());
         for (int from = 0; from < all.size(); from += MAX_BATCH) {
             Moment now = moments.now();
             boolean deletes = deletesAll || !leading.getAsBoolean();
-            List<Write> batch = new ArrayList<>();
-            for (Entry entry : all.subList(from, Math.min(from + MAX_BATCH, all.size()))) {
-                Write write = deletes ? entry.delete() : entry.due(now);
+            List<WriteCommand> batch = new ArrayList<>();
+            for (StoreEntry entry : all.subList(from, Math.min(from + MAX_BATCH, all.size()))) {
+                WriteCommand write = deletes ? entry.delete() : entry.pendingCommand(now);
                 if (write != null) {
                     batch.add(write);
                 }
@@ -316,7 +317,7 @@ final class MemcacheServer {
         }
     }
 
-    private void execute(MemcacheSocket open, List<Write> batch) throws IOException {
+    private void execute(MemcacheSocket open, List<WriteCommand> batch) throws IOException {
         open.execute(batch);
         lastWriteNanos = moments.now().nanos();
         long values = batch.stream().filter(write -> write.value() != null).count();
@@ -328,13 +329,16 @@ final class MemcacheServer {
      * Deletes this node's entries from memcached and closes the connection, as when leadership is lost or the node
      * stops.
      */
-    void retreat() {
+    void deleteEntriesAndDisconnect() {
         MemcacheSocket open = connection;
         if (open != null) {
             try {
                 execute(open, true);
             } catch (IOException | RuntimeException e) {
-                LOG.warn("memcached {}: cannot delete the entries, which expire by themselves: {}", name, text(e));
+                LOG.warn(
+                        "memcached {}: cannot delete the entries, which expire by themselves: {}",
+                        name,
+                        describeError(e));
             }
             disconnect();
         }
@@ -342,7 +346,7 @@ final class MemcacheServer {
 
     private void disconnect() {
         isConnected = false;
-        shownEntries = 0;
+        publishedEntries = 0;
         MemcacheSocket open = connection;
         connection = null;
         if (open != null) {
@@ -350,7 +354,7 @@ final class MemcacheServer {
         }
     }
 
-    private static String text(Throwable e) {
+    private static String describeError(Throwable e) {
         return e instanceof IOException && e.getMessage() != null ? e.getMessage() : e.toString();
     }
 
@@ -358,7 +362,7 @@ final class MemcacheServer {
     void addTo(MetricWriter metrics) {
         if (isUsed) {
             metrics.add("freno_memcache_connected", isConnected ? 1 : 0, name);
-            metrics.add("freno_memcache_entries", shownEntries, name);
+            metrics.add("freno_memcache_entries", publishedEntries, name);
             metrics.add("freno_memcache_sets_total", sets.sum(), name);
             metrics.add("freno_memcache_deletes_total", deletes.sum(), name);
             metrics.add("freno_memcache_failures_total", failures.sum(), name);

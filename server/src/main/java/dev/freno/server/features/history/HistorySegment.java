@@ -1,7 +1,7 @@
 package dev.freno.server.features.history;
 
-import dev.freno.server.features.history.Spans.Span;
-import dev.freno.server.features.history.StoreSeries.Room;
+import dev.freno.server.features.history.StoreSeries.SeriesBudget;
+import dev.freno.server.features.history.TimeRanges.TimeRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -19,55 +19,55 @@ import java.util.zip.Deflater;
  * The history of a time range: the time series of stores, hosts and apps, and when the node was running and was leader.
  * One-second samples, blocks on disk and query results all use this class, with different time steps. Not thread-safe.
  */
-public final class Story {
+public final class HistorySegment {
     /** The store name under which checks of stores that are not configured are recorded. */
     static final String UNKNOWN = "unknown";
 
     private static final int MAGIC = 0x66687331; // "fhs1" in ASCII
     private static final int MAX_SPANS = 100_000;
 
-    private final Steps steps;
-    private final Room room;
+    private final TimeSteps steps;
+    private final SeriesBudget budget;
     private final SortedMap<String, StoreSeries> stores = new TreeMap<>();
-    private Spans seen;
-    private Spans led;
+    private TimeRanges runningRanges;
+    private TimeRanges leaderRanges;
 
-    Story(Steps steps, Spans seen, Spans led, Room room) {
+    HistorySegment(TimeSteps steps, TimeRanges runningRanges, TimeRanges leaderRanges, SeriesBudget budget) {
         this.steps = steps;
-        this.seen = seen;
-        this.led = led;
-        this.room = room;
+        this.runningRanges = runningRanges;
+        this.leaderRanges = leaderRanges;
+        this.budget = budget;
     }
 
     /** Creates an empty result for a history query. */
-    static Story empty(Steps steps) {
-        return new Story(steps, Spans.NONE, Spans.NONE, roomOfAnAnswer(steps));
+    static HistorySegment empty(TimeSteps steps) {
+        return new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, newResultBudget(steps));
     }
 
     /**
      * Returns the limit on time series for a query result. Fewer steps allow more series, so memory use stays about
      * equal.
      */
-    static Room roomOfAnAnswer(Steps steps) {
-        double more = Math.max(1, (double) Steps.MAX_POINTS / steps.count());
-        return new Room(
+    static SeriesBudget newResultBudget(TimeSteps steps) {
+        double more = Math.max(1, (double) TimeSteps.MAX_POINTS / steps.count());
+        return new SeriesBudget(
                 (int) Math.min(50 * more, History.MAX_METRICS), (int) Math.min(300 * more, History.MAX_HOSTS), (int)
                         Math.min(1_200 * more, History.MAX_COUNTS));
     }
 
     /** Returns the time axis that all series share. */
-    public Steps steps() {
+    public TimeSteps steps() {
         return steps;
     }
 
     /** Returns the time ranges in which the node was running. */
-    Spans seen() {
-        return seen;
+    TimeRanges runningRanges() {
+        return runningRanges;
     }
 
     /** Returns the time ranges in which the node was the leader. */
-    Spans led() {
-        return led;
+    TimeRanges leaderRanges() {
+        return leaderRanges;
     }
 
     /** Returns the time series of each store that has data, keyed by {@code type/name}. */
@@ -77,7 +77,7 @@ public final class Story {
 
     /** Returns the time series of a store, and creates empty series if the store has none yet. */
     public StoreSeries of(String store) {
-        return stores.computeIfAbsent(store, added -> new StoreSeries(steps.count(), room));
+        return stores.computeIfAbsent(store, added -> new StoreSeries(steps.count(), budget));
     }
 
     /** Sets a store's time series without copying them. The series must use this object's time steps. */
@@ -86,10 +86,10 @@ public final class Story {
     }
 
     /** Returns the stores and apps that a query selects. The result shares its time series with this object. */
-    Story about(History.Query query) {
-        Story part = new Story(steps, seen, led, room);
+    HistorySegment select(History.Query query) {
+        HistorySegment part = new HistorySegment(steps, runningRanges, leaderRanges, budget);
         stores.forEach((name, series) -> {
-            if (query.concerns(name, series.apps().keySet())) {
+            if (query.matchesStore(name, series.apps().keySet())) {
                 part.put(name, query.app() == null ? series : series.ofApp(query.app(), !query.hosts()));
             }
         });
@@ -101,22 +101,22 @@ public final class Story {
      * to every step that it overlaps. Check counts are divided among those steps, and are added only if their source
      * step begins within the range.
      */
-    void add(Story other, long fromMillis, long toMillis) {
+    void add(HistorySegment other, long fromMillis, long toMillis) {
         long from = Math.max(fromMillis, steps.fromMillis());
         long to = Math.min(toMillis, steps.toMillis());
-        seen = seen.plus(other.seen.within(Spans.of(from, to)));
-        led = led.plus(other.led.within(Spans.of(from, to)));
-        Steps others = other.steps;
+        runningRanges = runningRanges.plus(other.runningRanges.intersect(TimeRanges.of(from, to)));
+        leaderRanges = leaderRanges.plus(other.leaderRanges.intersect(TimeRanges.of(from, to)));
+        TimeSteps others = other.steps;
         other.stores.forEach((name, series) -> {
             StoreSeries target = of(name);
             for (int i = 0; i < others.count(); i++) {
-                if (others.at(i) < to && others.at(i + 1) > from) {
-                    int first = steps.nearest(others.at(i));
-                    int last = steps.nearest(others.at(i + 1) - 1);
+                if (others.startOf(i) < to && others.startOf(i + 1) > from) {
+                    int first = steps.nearestStep(others.startOf(i));
+                    int last = steps.nearestStep(others.startOf(i + 1) - 1);
                     for (int step = first; step <= last; step++) {
                         target.addValues(step, series, i);
                     }
-                    if (others.at(i) >= fromMillis) {
+                    if (others.startOf(i) >= fromMillis) {
                         target.addChecks(first, last - first + 1, series, i);
                     }
                 }
@@ -135,16 +135,16 @@ public final class Story {
             // May overflow for steps of months, but the reader only compares the value.
             out.writeInt((int) steps.stepMillis());
             out.writeInt(steps.count());
-            for (Spans spans : List.of(seen, led)) {
+            for (TimeRanges spans : List.of(runningRanges, leaderRanges)) {
                 out.writeInt(spans.all().size());
-                for (Span span : spans.all()) {
+                for (TimeRange span : spans.all()) {
                     out.writeLong(span.from());
                     out.writeLong(span.to());
                 }
             }
             out.writeInt(stores.size());
             for (Map.Entry<String, StoreSeries> store : stores.entrySet()) {
-                byte[] series = SeriesBytes.write(store.getValue(), deflater);
+                byte[] series = SeriesCodec.write(store.getValue(), deflater);
                 out.writeUTF(store.getKey());
                 out.writeInt(series.length);
                 out.write(series);
@@ -163,7 +163,7 @@ public final class Story {
      * @param expected the time steps that were requested
      * @throws IOException if the response is malformed or has other time steps
      */
-    public static Story read(byte[] bytes, Steps expected) throws IOException {
+    public static HistorySegment read(byte[] bytes, TimeSteps expected) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         if (in.readInt() != MAGIC
                 || in.readLong() != expected.fromMillis()
@@ -171,27 +171,27 @@ public final class Story {
                 || in.readInt() != expected.count()) {
             throw new IOException("it is no answer to this question");
         }
-        Story story = new Story(expected, readSpans(in), readSpans(in), roomOfAnAnswer(expected));
+        HistorySegment segment = new HistorySegment(expected, readSpans(in), readSpans(in), newResultBudget(expected));
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readUTF();
             int length = in.readInt();
             if (length < 0 || length > in.available()) {
                 throw new IOException("it ends too early");
             }
-            story.put(name, SeriesBytes.read(in.readNBytes(length), expected.count(), story.room));
+            segment.put(name, SeriesCodec.read(in.readNBytes(length), expected.count(), segment.budget));
         }
-        return story;
+        return segment;
     }
 
-    private static Spans readSpans(DataInputStream in) throws IOException {
+    private static TimeRanges readSpans(DataInputStream in) throws IOException {
         int count = in.readInt();
         if (count < 0 || count > MAX_SPANS) {
             throw new IOException("it has " + count + " stretches of time");
         }
-        List<Span> spans = new ArrayList<>();
+        List<TimeRange> spans = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            spans.add(new Span(in.readLong(), in.readLong()));
+            spans.add(new TimeRange(in.readLong(), in.readLong()));
         }
-        return Spans.union(spans);
+        return TimeRanges.union(spans);
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param fromMillis start of the requested range, limited to the retention period
  * @param toMillis end of the requested range, which may lie within the last step; later times never count as missing
  */
-record GroupPast(
+record GroupHistoryQuery(
         NodeParts node,
         History history,
         RouteTable routes,
@@ -35,7 +35,7 @@ record GroupPast(
         long toMillis,
         Map<String, String> silent) {
     /** Value of the {@code format} query parameter with which one node requests another node's local history. */
-    static final String FOR_NODES = "node";
+    static final String NODE_FORMAT = "node";
 
     /**
      * Maximum number of time steps that {@link #replay} processes for one query: about 53 hours of ten-second steps.
@@ -43,87 +43,88 @@ record GroupPast(
     private static final int MAX_STEPS = 19_200;
 
     /** Time steps to load at once when replaying the history of one store or app: eight history files. */
-    static final int STEPS_OF_ONE = 960;
+    static final int BATCH_STEPS_ONE_STORE = 960;
 
     /** Time steps to load at once when replaying the history of all stores: one history file. */
-    static final int STEPS_OF_ALL = 120;
+    static final int BATCH_STEPS_ALL_STORES = 120;
 
     /** Builds a result from the merged history of all nodes. */
     @FunctionalInterface
-    interface Teller<T> {
-        T tell(Merge.Merged known) throws Rejected;
+    interface MergedHistoryHandler<T> {
+        T handle(HistoryMerger.MergedHistory merged) throws Rejected;
     }
 
     /** Creates an empty tally of throttled time for the query's range, to be filled during {@link #replay}. */
-    HeldApps tally(@Nullable Trial trial) {
-        return new HeldApps(fromMillis, toMillis, trial);
+    ThrottledTimeTally newTally(@Nullable ThresholdSimulation trial) {
+        return new ThrottledTimeTally(fromMillis, toMillis, trial);
     }
 
     /** Fetches the whole time range from all nodes in one round, and passes the merged history to the handler. */
-    <T> T ask(Teller<T> teller) throws Rejected {
-        return ask(query, toMillis, teller);
+    <T> T fetchMerged(MergedHistoryHandler<T> handler) throws Rejected {
+        return fetchMerged(query, toMillis, handler);
     }
 
-    private <T> T ask(History.Query about, long endMillis, Teller<T> teller) throws Rejected {
+    private <T> T fetchMerged(History.Query batchQuery, long endMillis, MergedHistoryHandler<T> handler)
+            throws Rejected {
         if (call.context().isOver()) {
             throw Rejected.general(HttpResponseStatus.SERVICE_UNAVAILABLE, "nobody waits for the answer any more");
         }
         // Send absolute timestamps, because the clocks of the nodes differ.
-        Steps steps = about.steps();
-        String store = about.app() == null ? null : about.store();
-        String question =
-                path + "?format=" + FOR_NODES + "&from=" + steps.fromMillis() + "&to=" + endMillis + "&points="
-                        + steps.count() + (about.hosts() ? "" : "&hosts=false")
-                        + (store == null ? "" : "&store=" + URLEncoder.encode(store, StandardCharsets.UTF_8));
-        List<OtherNodes.PeerReply> answers =
-                routes.askOthers(call, question, member -> !silent.containsKey(member.name()));
+        TimeSteps steps = batchQuery.steps();
+        String store = batchQuery.app() == null ? null : batchQuery.store();
+        String url = path + "?format=" + NODE_FORMAT + "&from=" + steps.fromMillis() + "&to=" + endMillis + "&points="
+                + steps.count() + (batchQuery.hosts() ? "" : "&hosts=false")
+                + (store == null ? "" : "&store=" + URLEncoder.encode(store, StandardCharsets.UTF_8));
+        List<OtherNodes.PeerReply> answers = routes.askOthers(call, url, member -> !silent.containsKey(member.name()));
         return routes.makeOfPast(
-                () -> teller.tell(merged(history.tell(about), answers, Math.min(endMillis, toMillis))));
+                () -> handler.handle(mergeReplies(history.read(batchQuery), answers, Math.min(endMillis, toMillis))));
     }
 
-    private Merge.Merged merged(Story own, List<OtherNodes.PeerReply> answers, long endMillis) {
-        List<Merge.NodeStory> told = new ArrayList<>();
-        told.add(new Merge.NodeStory(node.group().status().serviceId(), own));
+    private HistoryMerger.MergedHistory mergeReplies(
+            HistorySegment local, List<OtherNodes.PeerReply> answers, long endMillis) {
+        List<HistoryMerger.NodeSegment> segments = new ArrayList<>();
+        segments.add(new HistoryMerger.NodeSegment(node.group().status().serviceId(), local));
         for (OtherNodes.PeerReply answer : answers) {
             String name = answer.member().name();
             switch (answer) {
                 case OtherNodes.PeerReply.Silent none -> silent.put(name, none.why());
                 case OtherNodes.PeerReply.Answered body -> {
                     try {
-                        told.add(
-                                new Merge.NodeStory(name, Story.read(body.body().getBytes(), own.steps())));
+                        segments.add(new HistoryMerger.NodeSegment(
+                                name, HistorySegment.read(body.body().getBytes(), local.steps())));
                     } catch (IOException e) {
                         silent.put(name, "answers in a way that this node does not understand");
                     }
                 }
             }
         }
-        return Merge.of(told, silent, endMillis);
+        return HistoryMerger.of(segments, silent, endMillis);
     }
 
     /**
      * Reads the requested range in batches at ten-second resolution, without per-host values. Batching keeps memory use
      * low and lets other reports run in between. Ranges of more than about two days use longer steps.
      *
-     * @param pieceSteps maximum number of time steps in a batch
-     * @param taker receives each batch, oldest first
+     * @param batchSteps maximum number of time steps in a batch
+     * @param consumer receives each batch, oldest first
      * @return the gaps in the history
      */
-    List<Merge.Missing> replay(int pieceSteps, Consumer<Story> taker) throws Rejected {
+    List<HistoryMerger.HistoryGap> replay(int batchSteps, Consumer<HistorySegment> consumer) throws Rejected {
         long longest = (long) MAX_STEPS * History.TEN_SECONDS;
         int step = Math.toIntExact(Math.ceilDiv(toMillis - fromMillis, longest) * History.TEN_SECONDS);
-        long piece = (long) pieceSteps * step;
-        List<Merge.Missing> missing = new ArrayList<>();
+        long batchMillis = (long) batchSteps * step;
+        List<HistoryMerger.HistoryGap> missing = new ArrayList<>();
         long from = fromMillis / step * step;
         while (from < toMillis) {
             // Align batches with the boundaries of history files, so that no file is read twice.
-            long end = Math.min(from / piece * piece + piece, Math.ceilDiv(toMillis, step) * step);
-            Steps steps = new Steps(from, step, Math.toIntExact((end - from) / step));
-            List<Merge.Missing> more = ask(new History.Query(query.store(), query.app(), steps, false), end, known -> {
-                taker.accept(known.story());
-                return known.missing();
-            });
-            more.forEach(part -> add(missing, part));
+            long end = Math.min(from / batchMillis * batchMillis + batchMillis, Math.ceilDiv(toMillis, step) * step);
+            TimeSteps steps = new TimeSteps(from, step, Math.toIntExact((end - from) / step));
+            List<HistoryMerger.HistoryGap> more =
+                    fetchMerged(new History.Query(query.store(), query.app(), steps, false), end, merged -> {
+                        consumer.accept(merged.segment());
+                        return merged.missing();
+                    });
+            more.forEach(part -> addGap(missing, part));
             from = end;
         }
         return missing;
@@ -133,15 +134,15 @@ record GroupPast(
      * Records a gap in the history, and joins it with a gap of the same node and cause at the end of the previous
      * batch.
      */
-    private static void add(List<Merge.Missing> missing, Merge.Missing part) {
+    private static void addGap(List<HistoryMerger.HistoryGap> missing, HistoryMerger.HistoryGap part) {
         for (int i = 0; i < missing.size(); i++) {
-            Merge.Missing before = missing.get(i);
+            HistoryMerger.HistoryGap before = missing.get(i);
             if (before.node().equals(part.node())
                     && before.why().equals(part.why())
                     && before.span().to() == part.span().from()) {
-                Spans.Span both =
-                        new Spans.Span(before.span().from(), part.span().to());
-                missing.set(i, new Merge.Missing(part.node(), both, part.why()));
+                TimeRanges.TimeRange both = new TimeRanges.TimeRange(
+                        before.span().from(), part.span().to());
+                missing.set(i, new HistoryMerger.HistoryGap(part.node(), both, part.why()));
                 return;
             }
         }

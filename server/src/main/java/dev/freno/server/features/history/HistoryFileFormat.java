@@ -1,9 +1,9 @@
 package dev.freno.server.features.history;
 
-import dev.freno.server.features.history.SeriesBytes.Input;
-import dev.freno.server.features.history.SeriesBytes.Output;
-import dev.freno.server.features.history.Spans.Span;
-import dev.freno.server.features.history.StoreSeries.Room;
+import dev.freno.server.features.history.SeriesCodec.DictionaryInput;
+import dev.freno.server.features.history.SeriesCodec.DictionaryOutput;
+import dev.freno.server.features.history.StoreSeries.SeriesBudget;
+import dev.freno.server.features.history.TimeRanges.TimeRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -19,29 +19,30 @@ import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
 /**
- * The file format of one block of history (a {@link Story}). A header with an index is followed by the
- * {@link SeriesBytes} of each store, so that a query for one store can skip the data of the others.
+ * The file format of one block of history (a {@link HistorySegment}). A header with an index is followed by the
+ * {@link SeriesCodec} of each store, so that a query for one store can skip the data of the others.
  *
  * <pre>
  * "frenohst" | version | length of the header | CRC-32 of the header
- * header: start time | step length | step count | the node's role in each step: {@link #AWAY}, {@link #FOLLOWED} or {@link #LED}
+ * header: start time | step length | step count
+ *        the node's role in each step: {@link #NOT_RUNNING}, {@link #FOLLOWER} or {@link #LEADER}
  *         store count | for each store: name, data length, app count, app ids (with the app's name at first use)
  * the data of each store
  * </pre>
  */
-final class BlockBytes {
+final class HistoryFileFormat {
     /** Marks a time step in which this node was not running, or was frozen. */
-    private static final byte AWAY = 0;
+    private static final byte NOT_RUNNING = 0;
 
-    private static final byte FOLLOWED = 1;
-    private static final byte LED = 2;
+    private static final byte FOLLOWER = 1;
+    private static final byte LEADER = 2;
 
     private static final long MAGIC = 0x6672656e6f687374L;
     private static final int VERSION = 1;
-    private static final int FRONT = Long.BYTES + 3 * Integer.BYTES;
-    private static final int MAX_HEAD = 4 << 20;
+    private static final int PREFIX_BYTES = Long.BYTES + 3 * Integer.BYTES;
+    private static final int MAX_HEADER_BYTES = 4 << 20;
 
-    private BlockBytes() {}
+    private HistoryFileFormat() {}
 
     /** Thrown for a history file in a format that only a newer version of freno can read. */
     static final class NewerVersionException extends IOException {
@@ -52,24 +53,24 @@ final class BlockBytes {
         }
     }
 
-    static byte[] write(Story block) throws IOException {
+    static byte[] write(HistorySegment block) throws IOException {
         ByteArrayOutputStream bodies = new ByteArrayOutputStream();
         ByteArrayOutputStream headBytes = new ByteArrayOutputStream();
-        Output head = new Output(headBytes);
-        Steps steps = block.steps();
+        DictionaryOutput head = new DictionaryOutput(headBytes);
+        TimeSteps steps = block.steps();
         head.writeLong(steps.fromMillis());
         head.writeInt(Math.toIntExact(steps.stepMillis()));
         head.writeInt(steps.count());
         for (int i = 0; i < steps.count(); i++) {
-            boolean led = block.led().overlap(steps.at(i), steps.at(i + 1));
-            boolean ran = block.seen().overlap(steps.at(i), steps.at(i + 1));
-            head.writeByte(led ? LED : ran ? FOLLOWED : AWAY);
+            boolean wasLeader = block.leaderRanges().overlaps(steps.startOf(i), steps.startOf(i + 1));
+            boolean ran = block.runningRanges().overlaps(steps.startOf(i), steps.startOf(i + 1));
+            head.writeByte(wasLeader ? LEADER : ran ? FOLLOWER : NOT_RUNNING);
         }
         head.writeInt(block.stores().size());
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try {
             for (Map.Entry<String, StoreSeries> store : block.stores().entrySet()) {
-                byte[] body = SeriesBytes.write(store.getValue(), deflater);
+                byte[] body = SeriesCodec.write(store.getValue(), deflater);
                 head.writeUTF(store.getKey());
                 head.writeInt(body.length);
                 head.writeShort(store.getValue().apps().size());
@@ -81,31 +82,32 @@ final class BlockBytes {
         } finally {
             deflater.end();
         }
-        ByteArrayOutputStream all = new ByteArrayOutputStream(FRONT + headBytes.size() + bodies.size());
+        ByteArrayOutputStream all = new ByteArrayOutputStream(PREFIX_BYTES + headBytes.size() + bodies.size());
         DataOutputStream out = new DataOutputStream(all);
         out.writeLong(MAGIC);
         out.writeInt(VERSION);
         out.writeInt(headBytes.size());
-        out.writeInt(sum(headBytes.toByteArray()));
+        out.writeInt(checksum(headBytes.toByteArray()));
         headBytes.writeTo(out);
         bodies.writeTo(out);
         return all.toByteArray();
     }
 
-    private static int sum(byte[] bytes) {
-        CRC32 sum = new CRC32();
-        sum.update(bytes);
-        return (int) sum.getValue();
+    private static int checksum(byte[] bytes) {
+        CRC32 crc = new CRC32();
+        crc.update(bytes);
+        return (int) crc.getValue();
     }
 
     /**
      * Reads a history file, and decodes only the stores that match the query.
      *
      * @param size the file's size in bytes
-     * @param room limits how many time series are decoded
+     * @param budget limits how many time series are decoded
      * @throws IOException if the file is truncated or damaged, or has another format version
      */
-    static Story read(InputStream bytes, long size, History.Query query, Room room) throws IOException {
+    static HistorySegment read(InputStream bytes, long size, History.Query query, SeriesBudget budget)
+            throws IOException {
         DataInputStream in = new DataInputStream(bytes);
         if (in.readLong() != MAGIC) {
             throw new IOException("it is no block of freno's history");
@@ -118,49 +120,50 @@ final class BlockBytes {
             throw new IOException("there is no version " + version);
         }
         int length = in.readInt();
-        if (length < 0 || length > MAX_HEAD) {
+        if (length < 0 || length > MAX_HEADER_BYTES) {
             throw new IOException("its head is said to have " + length + " bytes");
         }
         int expectedSum = in.readInt();
         byte[] headBytes = in.readNBytes(length);
-        if (headBytes.length < length || sum(headBytes) != expectedSum) {
+        if (headBytes.length < length || checksum(headBytes) != expectedSum) {
             throw new IOException("its head is damaged");
         }
 
-        Input head = new Input(new ByteArrayInputStream(headBytes));
-        Steps steps = new Steps(head.readLong(), head.readInt(), head.readInt());
-        List<Span> seen = new ArrayList<>();
-        List<Span> led = new ArrayList<>();
+        DictionaryInput head = new DictionaryInput(new ByteArrayInputStream(headBytes));
+        TimeSteps steps = new TimeSteps(head.readLong(), head.readInt(), head.readInt());
+        List<TimeRange> runningRanges = new ArrayList<>();
+        List<TimeRange> leaderRanges = new ArrayList<>();
         for (int i = 0; i < steps.count(); i++) {
             byte role = head.readByte();
-            Span step = new Span(steps.at(i), steps.at(i + 1));
-            if (role >= FOLLOWED) {
-                seen.add(step);
+            TimeRange step = new TimeRange(steps.startOf(i), steps.startOf(i + 1));
+            if (role >= FOLLOWER) {
+                runningRanges.add(step);
             }
-            if (role >= LED) {
-                led.add(step);
+            if (role >= LEADER) {
+                leaderRanges.add(step);
             }
         }
-        Story block = new Story(steps, Spans.union(seen), Spans.union(led), room);
-        List<Stored> stored = new ArrayList<>();
-        long end = (long) FRONT + length;
+        HistorySegment block =
+                new HistorySegment(steps, TimeRanges.union(runningRanges), TimeRanges.union(leaderRanges), budget);
+        List<StoreIndexEntry> stored = new ArrayList<>();
+        long end = (long) PREFIX_BYTES + length;
         for (int left = head.readInt(); left > 0; left--) {
             String name = head.readUTF();
             int bodyLength = head.readInt();
             Set<String> apps = new HashSet<>();
             for (int more = head.readUnsignedShort(); more > 0; more--) {
-                apps.add(head.needText());
+                apps.add(head.readRequiredText());
             }
-            stored.add(new Stored(name, bodyLength, query.concerns(name, apps)));
+            stored.add(new StoreIndexEntry(name, bodyLength, query.matchesStore(name, apps)));
             end += bodyLength;
         }
         if (end != size) {
             throw new IOException("it has " + size + " bytes in place of " + end);
         }
-        for (Stored store : stored) {
+        for (StoreIndexEntry store : stored) {
             if (store.isWanted) {
                 byte[] body = in.readNBytes(store.length);
-                block.put(store.name, SeriesBytes.read(body, steps.count(), room));
+                block.put(store.name, SeriesCodec.read(body, steps.count(), budget));
             } else {
                 in.skipNBytes(store.length);
             }
@@ -172,5 +175,5 @@ final class BlockBytes {
      * One store's entry in the header of a history file. The stores' data follows the header in the order of the
      * entries.
      */
-    private record Stored(String name, int length, boolean isWanted) {}
+    private record StoreIndexEntry(String name, int length, boolean isWanted) {}
 }

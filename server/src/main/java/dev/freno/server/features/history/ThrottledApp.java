@@ -14,11 +14,11 @@ import java.util.Map;
  * @param allowed number of allowed checks
  * @param reasons number of refused checks by reason
  * @param hosts the hosts that caused the store's refusals, ordered by how long they throttled the app, longest first
- * @param millis total throttled time, as estimated by {@link HeldTime}
+ * @param millis total throttled time, as estimated by {@link ThrottledTime}
  * @param longestMillis longest uninterrupted throttled time
  * @param byRuleMillis the part of the total time that was caused by a rule rather than by the store's state
  */
-public record HeldApp(
+public record ThrottledApp(
         String app,
         long refused,
         long allowed,
@@ -30,14 +30,14 @@ public record HeldApp(
     /** Maximum number of hosts listed as the cause of an app's throttling. */
     static final int MAX_HOSTS = 5;
 
-    public HeldApp {
+    public ThrottledApp {
         reasons = Map.copyOf(reasons);
         hosts = List.copyOf(hosts);
     }
 
-    String stretch() {
-        String longest = Summary.time(longestMillis);
-        return longest.equals(Summary.time(millis)) ? "" : ", " + longest + " at a stretch";
+    String describeLongestWait() {
+        String longest = HistorySummary.formatDuration(longestMillis);
+        return longest.equals(HistorySummary.formatDuration(millis)) ? "" : ", " + longest + " at a stretch";
     }
 
     /**
@@ -46,7 +46,7 @@ public record HeldApp(
      *
      * @param by the preposition to put before the cause, with a trailing space
      */
-    public String cause(String by) {
+    public String describeCause(String by) {
         boolean isByRule = 2 * byRuleMillis > millis;
         boolean isMostly = isByRule ? byRuleMillis < millis : hosts.size() > 1 || byRuleMillis > 0;
         String what =

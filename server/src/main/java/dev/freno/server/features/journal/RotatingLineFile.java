@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * {@code file.2}, and so on up to a limit. If another program, such as logrotate, moves the file away, a new file is
  * created. Not thread-safe.
  */
-public final class LineFile implements AutoCloseable {
+public final class RotatingLineFile implements AutoCloseable {
     private final Path file;
     private final long maxBytes;
     private final int keep;
-    private final boolean forces;
+    private final boolean syncsToDisk;
     private @Nullable FileChannel channel;
     private @Nullable Object identity;
 
@@ -35,13 +35,13 @@ public final class LineFile implements AutoCloseable {
      *
      * @param maxBytes size at which the file is rotated
      * @param keep number of rotated files to keep
-     * @param forces whether {@link #append} syncs to disk, so that the lines survive a crash of the machine
+     * @param syncsToDisk whether {@link #append} syncs to disk, so that the lines survive a crash of the machine
      */
-    public LineFile(Path file, long maxBytes, int keep, boolean forces) {
+    public RotatingLineFile(Path file, long maxBytes, int keep, boolean syncsToDisk) {
         this.file = file.toAbsolutePath();
         this.maxBytes = maxBytes;
         this.keep = keep;
-        this.forces = forces;
+        this.syncsToDisk = syncsToDisk;
     }
 
     /**
@@ -52,57 +52,57 @@ public final class LineFile implements AutoCloseable {
      */
     public void append(String lines) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(lines.getBytes(StandardCharsets.UTF_8));
-        FileChannel open = withRoomFor(bytes.remaining());
+        FileChannel open = rotateIfFull(bytes.remaining());
         long before = open.size();
         try {
             while (bytes.hasRemaining()) {
                 open.write(bytes);
             }
-            if (forces) {
+            if (syncsToDisk) {
                 open.force(false);
             }
         } catch (IOException e) {
             try {
                 open.truncate(before);
-            } catch (IOException again) {
-                e.addSuppressed(again);
+            } catch (IOException truncateFailure) {
+                e.addSuppressed(truncateFailure);
             }
             close();
             throw e;
         }
     }
 
-    private FileChannel withRoomFor(int bytes) throws IOException {
-        FileChannel open = opened();
+    private FileChannel rotateIfFull(int bytes) throws IOException {
+        FileChannel open = ensureOpen();
         if (open.size() == 0 || open.size() + bytes <= maxBytes) {
             return open;
         }
         close();
         for (int number = keep - 1; number >= 0; number--) {
             try {
-                Files.move(numbered(number), numbered(number + 1), StandardCopyOption.REPLACE_EXISTING);
+                Files.move(rotatedPath(number), rotatedPath(number + 1), StandardCopyOption.REPLACE_EXISTING);
             } catch (NoSuchFileException none) {
                 // Fewer rotations than the limit have happened, so this numbered file does not exist yet.
             }
         }
-        return opened();
+        return ensureOpen();
     }
 
     /** Returns the paths of all rotated files and the current file, oldest first. Some of the files may not exist. */
     public List<Path> files() {
         return IntStream.rangeClosed(-keep, 0)
-                .mapToObj(number -> numbered(-number))
+                .mapToObj(number -> rotatedPath(-number))
                 .toList();
     }
 
-    private Path numbered(int number) {
+    private Path rotatedPath(int number) {
         return number == 0 ? file : file.resolveSibling(file.getFileName() + "." + number);
     }
 
-    private FileChannel opened() throws IOException {
-        FileChannel known = channel;
-        if (known != null && known.isOpen() && Objects.equals(identity, identityOf(file))) {
-            return known;
+    private FileChannel ensureOpen() throws IOException {
+        FileChannel current = channel;
+        if (current != null && current.isOpen() && Objects.equals(identity, identityOf(file))) {
+            return current;
         }
         close();
         Files.createDirectories(Objects.requireNonNull(file.getParent()));

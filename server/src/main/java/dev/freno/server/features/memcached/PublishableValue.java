@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param atNanos when the probe that measured the value was sent
  * @param isLate whether the value may become stale within {@link #LIFETIME}
  */
-record Publication(double value, long atNanos, boolean isLate) {
+record PublishableValue(double value, long atNanos, boolean isLate) {
     /** The expiry time of published entries, which is the shortest that memcached supports. */
     static final Duration LIFETIME = Duration.ofSeconds(1);
 
@@ -33,11 +33,11 @@ record Publication(double value, long atNanos, boolean isLate) {
      * another reason than this value: another metric, a required store, a recovery period, or another leader in the
      * share domain.
      */
-    static @Nullable Publication of(LiveStore store, Stores stores, Checker checker, Moment now) {
+    static @Nullable PublishableValue of(LiveStore store, Stores stores, Checker checker, Moment now) {
         StoreState state = store.state();
         if (!(state.aggregates().getFirst() instanceof Collected first)
                 || state.readOnlyPrimary() != null
-                || !checker.isFine(check(state.spec(), first.value()), store, now)
+                || !checker.isFine(buildCheck(state.spec(), first.value()), store, now)
                 || !stores.required(store).values().stream().allMatch(other -> checker.isFine(other, now))) {
             return null;
         }
@@ -48,7 +48,7 @@ record Publication(double value, long atNanos, boolean isLate) {
             until = Math.min(until, freshUntilNanos(other.state()));
         }
         long left = until - now.nanos();
-        return left < 0 ? null : new Publication(first.value(), first.atNanos(), left < LIFETIME.toNanos());
+        return left < 0 ? null : new PublishableValue(first.value(), first.atNanos(), left < LIFETIME.toNanos());
     }
 
     /**
@@ -57,7 +57,7 @@ record Publication(double value, long atNanos, boolean isLate) {
      * In that case the check is a read check with an unlimited threshold, which does not object to required stores that
      * are read-only or recovering.
      */
-    private static CheckRequest check(StoreSpec store, double value) {
+    private static CheckRequest buildCheck(StoreSpec store, double value) {
         boolean isHigh = value > store.metrics().getFirst().threshold();
         return new CheckRequest(
                 AppName.SELF_CHECK,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * recorded. In steps where both thresholds give the same decision, the recorded checks keep their outcome. Used by one
  * thread, which passes the time steps in order.
  */
-public final class Trial {
+public final class ThresholdSimulation {
     /** A predicted growth in load below this value is treated as a rounding error. */
     private static final double LEAST_GROWTH = 0.01;
 
@@ -22,12 +22,12 @@ public final class Trial {
     private boolean isRecovering;
     private long goodMillis;
     private double lowest = Double.POSITIVE_INFINITY;
-    private final String first;
+    private final String firstMetric;
     private double highest = Double.NEGATIVE_INFINITY;
     private double latest = Double.NaN;
 
     /** How the simulated threshold would have changed the checks of one time step. */
-    enum Effect {
+    enum CheckEffect {
         AS_IT_WAS,
         /** All checks would have been refused, except those of exempt apps. */
         REFUSED,
@@ -36,18 +36,18 @@ public final class Trial {
     }
 
     /** The simulated effect on one time step, and the host that would have caused a refusal. */
-    record Step(Effect effect, @Nullable InstanceKey host) {
-        static final Step AS_IT_WAS = new Step(Effect.AS_IT_WAS, null);
+    record StepOutcome(CheckEffect effect, @Nullable InstanceKey host) {
+        static final StepOutcome AS_IT_WAS = new StepOutcome(CheckEffect.AS_IT_WAS, null);
     }
 
     /**
      * Prepares to replay one metric of a store against a different threshold, using the store's current configuration.
      */
-    public Trial(MetricSpec metric, double threshold, StoreSpec store) {
+    public ThresholdSimulation(MetricSpec metric, double threshold, StoreSpec store) {
         this.metric = metric;
         this.threshold = threshold;
         this.recovery = store.policy().recovery();
-        this.first = store.metrics().getFirst().name();
+        this.firstMetric = store.metrics().getFirst().name();
     }
 
     /** Returns the simulated threshold. */
@@ -69,54 +69,54 @@ public final class Trial {
      * Returns whether the simulated threshold is at most the lowest recorded threshold, so that it can only add
      * throttling. Always true for a watch-only metric.
      */
-    public boolean isLower() {
+    public boolean onlyAddsThrottling() {
         return metric.watch() || threshold <= lowest;
     }
 
     /** Returns whether the simulated threshold equals the recorded threshold throughout the replayed range. */
     public boolean isInForce() {
-        return !metric.watch() && isSame(lowest) && isSame(highest);
+        return !metric.watch() && equalsSimulatedThreshold(lowest) && equalsSimulatedThreshold(highest);
     }
 
     /**
      * Compares a recorded threshold with the simulated one at {@code float} precision, as the history stores floats.
      */
-    private boolean isSame(double known) {
-        return (float) known == (float) threshold;
+    private boolean equalsSimulatedThreshold(double recorded) {
+        return (float) recorded == (float) threshold;
     }
 
     /** Applies the simulated threshold to the next time step. */
-    Step judge(StoreSeries store, int step, long stepMillis) {
+    StepOutcome simulateStep(StoreSeries store, int step, long stepMillis) {
         @Nullable Finding[] findings = store.metrics().get(metric.name());
         Finding found = findings == null ? null : findings[step];
         if (found == null) {
-            return Step.AS_IT_WAS;
+            return StepOutcome.AS_IT_WAS;
         }
         latest = found.threshold();
         lowest = Math.min(lowest, latest);
         highest = Math.max(highest, latest);
         if (!found.reason().hasValue()) {
-            return Step.AS_IT_WAS;
+            return StepOutcome.AS_IT_WAS;
         }
-        boolean isHigh = isSame(latest) ? isHigh(found.reason()) : isAbove(found);
-        Finding other = store.worst(step, metric.name());
+        boolean isHigh = equalsSimulatedThreshold(latest) ? isHigh(found.reason()) : exceedsSimulatedThreshold(found);
+        Finding other = store.worstFinding(step, metric.name());
         boolean isHighElsewhere = other != null && isHigh(other.reason());
         boolean refused = !metric.watch() && (isHigh(found.reason()) || found.reason() == Reason.RECOVERING);
-        boolean recovers = recovers(valueOfFirst(store, step), isHigh || isHighElsewhere, stepMillis);
+        boolean recovers = advanceRecovery(firstMetricValue(store, step), isHigh || isHighElsewhere, stepMillis);
         boolean refuses = isHigh || recovers;
         // In a step that already had refusals, a lower threshold would have refused more of the checks.
         boolean isNothingNew = metric.watch() ? !refuses : refuses == refused && (!refuses || threshold >= latest);
-        if (isNothingNew || (isSame(latest) && !metric.watch())) {
-            return Step.AS_IT_WAS;
+        if (isNothingNew || (equalsSimulatedThreshold(latest) && !metric.watch())) {
+            return StepOutcome.AS_IT_WAS;
         }
         return refuses
-                ? new Step(Effect.REFUSED, found.host())
-                : isHighElsewhere ? Step.AS_IT_WAS : new Step(Effect.ALLOWED, null);
+                ? new StepOutcome(CheckEffect.REFUSED, found.host())
+                : isHighElsewhere ? StepOutcome.AS_IT_WAS : new StepOutcome(CheckEffect.ALLOWED, null);
     }
 
     /** Returns the value of the store's first metric, which decides when recovery ends, or NaN if there is no value. */
-    private double valueOfFirst(StoreSeries store, int step) {
-        @Nullable Finding[] findings = store.metrics().get(first);
+    private double firstMetricValue(StoreSeries store, int step) {
+        @Nullable Finding[] findings = store.metrics().get(firstMetric);
         Finding found = findings == null ? null : findings[step];
         return found == null || !found.reason().hasValue() ? Double.NaN : found.value();
     }
@@ -125,7 +125,7 @@ public final class Trial {
         return reason == Reason.THRESHOLD_EXCEEDED || reason == Reason.THRESHOLD_AHEAD;
     }
 
-    private boolean isAbove(Finding found) {
+    private boolean exceedsSimulatedThreshold(Finding found) {
         if (found.value() > threshold) {
             return true;
         }
@@ -139,7 +139,7 @@ public final class Trial {
      * Simulates the store's recovery period: after an excessive value, writes stay refused until the value has been low
      * for the configured time.
      */
-    private boolean recovers(double value, boolean isHigh, long stepMillis) {
+    private boolean advanceRecovery(double value, boolean isHigh, long stepMillis) {
         if (recovery == null) {
             return false;
         }

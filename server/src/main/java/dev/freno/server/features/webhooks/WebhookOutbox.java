@@ -21,42 +21,42 @@ import org.slf4j.LoggerFactory;
  * The queue of events for one webhook. Events that arrive within a few seconds are batched into one message, which is
  * retried until the receiver accepts it. Confined to the webhook's worker thread, except for {@link #close}.
  */
-final class Outbox implements AutoCloseable {
+final class WebhookOutbox implements AutoCloseable {
     /** Maximum number of queued events. Beyond that, the oldest events are dropped and only counted. */
     static final int MAX_EVENTS = 100;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
+    private static final Logger LOG = LoggerFactory.getLogger(WebhookOutbox.class);
 
     private final Worker worker;
-    private final Webhooks.Parts parts;
+    private final Webhooks.SharedContext context;
     private final Outage outage = new Outage();
-    private final Deque<Line> waiting = new ArrayDeque<>();
+    private final Deque<QueuedEvent> waiting = new ArrayDeque<>();
     private WebhookSettings settings;
     private long leftOut;
     /** Current limit on events per message, halved after the receiver rejects a message's content. */
-    private int most = MAX_EVENTS;
+    private int batchLimit = MAX_EVENTS;
 
     private boolean isSendingLater;
     /**
      * Incremented on each change of the webhook's settings, which cancels any send scheduled under the old settings.
      */
-    private int changes;
+    private int settingsVersion;
 
     private long notBeforeNanos = Long.MIN_VALUE;
     private Duration retry;
     private volatile boolean isClosed;
 
     /** @param text the event's sentence, followed by additions such as the problem's duration */
-    record Line(Entry entry, String text) {}
+    record QueuedEvent(Entry entry, String text) {}
 
     /** The cause of a failed delivery, and whether the receiver rejected the message's content (HTTP 400 or 413). */
-    private record Failure(String why, boolean isOfContent) {}
+    private record DeliveryFailure(String why, boolean isOfContent) {}
 
-    Outbox(WebhookSettings settings, Worker worker, Webhooks.Parts parts) {
+    WebhookOutbox(WebhookSettings settings, Worker worker, Webhooks.SharedContext context) {
         this.settings = settings;
         this.worker = worker;
-        this.parts = parts;
-        this.retry = parts.pace().firstRetry();
+        this.context = context;
+        this.retry = context.timing().firstRetry();
     }
 
     /**
@@ -65,23 +65,23 @@ final class Outbox implements AutoCloseable {
      */
     void apply(WebhookSettings latest) {
         settings = latest;
-        changes++;
+        settingsVersion++;
         isSendingLater = false;
         notBeforeNanos = Long.MIN_VALUE;
-        retry = parts.pace().firstRetry();
+        retry = context.timing().firstRetry();
         if (!waiting.isEmpty()) {
-            sendLater(parts.pace().collect());
+            sendLater(context.timing().collect());
         }
     }
 
     /** @param more text to append to the event's sentence */
     void add(Entry entry, String more) {
-        waiting.addLast(new Line(entry, entry.text() + more));
+        waiting.addLast(new QueuedEvent(entry, entry.text() + more));
         if (waiting.size() > MAX_EVENTS) {
             waiting.removeFirst();
             leftOut++;
         }
-        sendLater(parts.pace().collect());
+        sendLater(context.timing().collect());
     }
 
     private void sendLater(Duration delay) {
@@ -89,10 +89,10 @@ final class Outbox implements AutoCloseable {
             isSendingLater = true;
             long rest = notBeforeNanos == Long.MIN_VALUE
                     ? 0
-                    : notBeforeNanos - parts.moments().now().nanos();
-            int known = changes;
+                    : notBeforeNanos - context.moments().now().nanos();
+            int scheduledVersion = settingsVersion;
             worker.executeAfter(Duration.ofNanos(Math.max(delay.toNanos(), rest)), () -> {
-                if (known == changes) {
+                if (scheduledVersion == settingsVersion) {
                     send();
                 }
             });
@@ -101,23 +101,24 @@ final class Outbox implements AutoCloseable {
 
     private void send() {
         isSendingLater = false;
-        List<Line> sent = waiting.stream().limit(most).toList();
+        List<QueuedEvent> sent = waiting.stream().limit(batchLimit).toList();
         if (sent.isEmpty()) { // the last queued event was rejected and dropped
             return;
         }
-        Failure failure = post(sent);
-        notBeforeNanos = parts.moments().now().nanos() + parts.pace().between().toNanos();
+        DeliveryFailure failure = post(sent);
+        notBeforeNanos =
+                context.moments().now().nanos() + context.timing().between().toNanos();
         if (failure == null) {
             sent.forEach(_ -> waiting.removeFirst());
             leftOut = 0;
-            retry = parts.pace().firstRetry();
+            retry = context.timing().firstRetry();
             if (outage.ends()) {
                 LOG.info("the webhook {} takes messages again", settings.name());
             }
             if (waiting.isEmpty()) {
-                most = MAX_EVENTS;
+                batchLimit = MAX_EVENTS;
             } else {
-                sendLater(parts.pace().collect());
+                sendLater(context.timing().collect());
             }
             return;
         }
@@ -134,7 +135,7 @@ final class Outbox implements AutoCloseable {
         if (failure.isOfContent()) {
             // Retrying the same content would fail forever and block later events, so halve the batch, or drop a single
             // event.
-            most = Math.max(1, sent.size() / 2);
+            batchLimit = Math.max(1, sent.size() / 2);
             if (sent.size() == 1) {
                 waiting.removeFirst();
                 leftOut++;
@@ -142,26 +143,26 @@ final class Outbox implements AutoCloseable {
         }
         notBeforeNanos = Long.MIN_VALUE;
         sendLater(retry);
-        retry = Collections.min(List.of(retry.multipliedBy(2), parts.pace().longestRetry()));
+        retry = Collections.min(List.of(retry.multipliedBy(2), context.timing().longestRetry()));
     }
 
     /** Posts one message to the webhook, and returns the failure, or null on success. */
-    private @Nullable Failure post(List<Line> lines) {
+    private @Nullable DeliveryFailure post(List<QueuedEvent> lines) {
         Map<String, String> headers = new HashMap<>();
         settings.headers().forEach((name, value) -> headers.put(name, value.reveal()));
         Buffer message = Buffer.buffer(ChatMessage.of(lines, leftOut));
         try {
-            int status = HttpFetcher.await(parts.http()
-                    .post(settings.address(), headers, message, parts.pace().deadline())
+            int status = HttpFetcher.await(context.http()
+                    .post(settings.address(), headers, message, context.timing().deadline())
                     .toCompletionStage()
                     .toCompletableFuture());
             return status / 100 == 2
                     ? null
-                    : new Failure(
+                    : new DeliveryFailure(
                             "it answers " + status + (status / 100 == 3 ? ", and freno follows no redirects" : ""),
                             status == 400 || status == 413);
         } catch (FetchException failed) {
-            return new Failure(String.valueOf(failed.getMessage()), false);
+            return new DeliveryFailure(String.valueOf(failed.getMessage()), false);
         }
     }
 

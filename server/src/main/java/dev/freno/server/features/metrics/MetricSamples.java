@@ -23,14 +23,14 @@ import java.util.TreeMap;
  * The values of a node's metrics at one instant, which can be rendered for Prometheus or for {@code /debug/vars}. Not
  * thread-safe.
  */
-final class Samples implements MetricWriter {
+final class MetricSamples implements MetricWriter {
     private static final String COUNTER = "_total";
     private static final String INFO = "_info";
 
     private final MetricCatalog catalog;
     private final Map<Metric, List<Sample>> samples = new HashMap<>();
 
-    Samples(MetricCatalog catalog) {
+    MetricSamples(MetricCatalog catalog) {
         this.catalog = catalog;
     }
 

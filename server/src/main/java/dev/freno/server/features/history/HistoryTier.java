@@ -1,6 +1,6 @@
 package dev.freno.server.features.history;
 
-import dev.freno.server.features.history.StoreSeries.Room;
+import dev.freno.server.features.history.StoreSeries.SeriesBudget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
@@ -18,53 +18,59 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The history at one resolution (one second or ten seconds): the current block in memory, and one file for each block.
- * {@link #add}, {@link #store} and {@link #forgetBefore} must be called by one thread. Queries are thread-safe.
+ * {@link #add}, {@link #flush} and {@link #deleteBefore} must be called by one thread. Queries are thread-safe.
  */
-final class Resolution {
+final class HistoryTier {
     /** Maximum number of history blocks kept in memory while writes to disk fail. */
     static final int MAX_UNSTORED = 3;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Resolution.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryTier.class);
 
     private final String name;
     private final Pattern names;
     private final int stepMillis;
     private final long blockMillis;
-    private final Supplier<Room> rooms;
+    private final Supplier<SeriesBudget> budgets;
     private final long maxBytes;
     private final HistoryFiles files;
 
     /**
      * History blocks in memory, by id. The last block is still growing, and any earlier blocks await their final write.
      */
-    private final SequencedMap<Long, Story> unstored = new LinkedHashMap<>();
+    private final SequencedMap<Long, HistorySegment> unstored = new LinkedHashMap<>();
 
-    private volatile boolean isNewerSaid;
+    private volatile boolean hasLoggedNewerVersion;
 
     /**
      * Opens the history at one resolution, and continues any existing files.
      *
      * @param name prefix of the file names. The block's id follows: its start in epoch milliseconds, or slightly more
      *     if that id is taken
-     * @param rooms supplies the limit on time series for each new block
+     * @param budgets supplies the limit on time series for each new block
      * @param maxBytes limit on the total size of the files, above which the oldest files are deleted
      */
-    Resolution(String name, int stepMillis, int stepsOfBlock, Supplier<Room> rooms, long maxBytes, HistoryFiles files) {
+    HistoryTier(
+            String name,
+            int stepMillis,
+            int stepsOfBlock,
+            Supplier<SeriesBudget> budgets,
+            long maxBytes,
+            HistoryFiles files) {
         this.name = name;
         this.names = Pattern.compile(name + "-([0-9]{1,18})");
         this.stepMillis = stepMillis;
         this.blockMillis = (long) stepsOfBlock * stepMillis;
-        this.rooms = rooms;
+        this.budgets = budgets;
         this.maxBytes = maxBytes;
         this.files = files;
     }
 
-    private String file(long id) {
+    private String fileName(long id) {
         return name + "-" + id;
     }
 
     /** Returns the ids of all history blocks on disk, oldest first. */
-    private List<Long> stored() {
+    private List<Long> storedBlockIds() {
         return files.names().stream()
                 .map(names::matcher)
                 .filter(Matcher::matches)
@@ -84,37 +90,38 @@ final class Resolution {
     /**
      * Adds a sample to the current history block, and starts a new block if the sample extends past the block's end.
      */
-    synchronized void add(Story sample) {
+    synchronized void add(HistorySegment sample) {
         long from = sample.steps().fromMillis();
         while (from < sample.steps().toMillis()) {
-            Story block = unstored.isEmpty() ? null : unstored.lastEntry().getValue();
-            if (block == null || !block.steps().holds(from)) {
-                block = begin(from);
+            HistorySegment block =
+                    unstored.isEmpty() ? null : unstored.lastEntry().getValue();
+            if (block == null || !block.steps().contains(from)) {
+                block = startBlock(from);
             }
             block.add(sample, from, block.steps().toMillis());
             from = block.steps().toMillis();
         }
     }
 
-    private Story begin(long millis) {
+    private HistorySegment startBlock(long millis) {
         if (unstored.size() >= MAX_UNSTORED) {
             unstored.pollFirstEntry();
         }
         long from = Math.floorDiv(millis, stepMillis) * stepMillis;
         long id = from;
-        while (unstored.containsKey(id) || files.size(file(id)) > 0) {
+        while (unstored.containsKey(id) || files.size(fileName(id)) > 0) {
             id++; // the id is taken: the clock was set back, or the node restarted within this time step
         }
-        Steps steps = new Steps(from, stepMillis, Math.toIntExact((endOf(from) - from) / stepMillis));
-        Story block = new Story(steps, Spans.NONE, Spans.NONE, rooms.get());
+        TimeSteps steps = new TimeSteps(from, stepMillis, Math.toIntExact((endOf(from) - from) / stepMillis));
+        HistorySegment block = new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, budgets.get());
         unstored.put(id, block);
         return block;
     }
 
     /** Writes all history blocks in memory to disk, and keeps only the current block in memory. */
-    void store() throws IOException {
-        for (Map.Entry<Long, Story> block : List.copyOf(unstored.entrySet())) {
-            files.write(file(block.getKey()), BlockBytes.write(block.getValue()));
+    void flush() throws IOException {
+        for (Map.Entry<Long, HistorySegment> block : List.copyOf(unstored.entrySet())) {
+            files.write(fileName(block.getKey()), HistoryFileFormat.write(block.getValue()));
         }
         synchronized (this) {
             while (unstored.size() > 1) {
@@ -124,19 +131,19 @@ final class Resolution {
     }
 
     /** Deletes history files that end by the given time, and the oldest files beyond the size limit. */
-    void forgetBefore(long millis) {
+    void deleteBefore(long millis) {
         long bytes = 0;
-        for (long id : stored().reversed()) {
-            bytes += files.size(file(id));
+        for (long id : storedBlockIds().reversed()) {
+            bytes += files.size(fileName(id));
             if (endOf(id) <= millis || bytes > maxBytes) {
-                files.delete(file(id));
+                files.delete(fileName(id));
             }
         }
     }
 
     /** Returns the start time of the newest history file, or {@code otherwise} if there are no files. */
-    long newest(long otherwise) {
-        List<Long> ids = stored();
+    long newestBlockStart(long otherwise) {
+        List<Long> ids = storedBlockIds();
         return ids.isEmpty() ? otherwise : ids.getLast();
     }
 
@@ -144,19 +151,21 @@ final class Resolution {
      * Returns the start of the oldest history block, rounded up to a multiple of {@code unit} milliseconds, or
      * {@link Long#MAX_VALUE} if there is no block.
      */
-    synchronized long beginning(long unit) {
-        return Stream.concat(stored().stream(), unstored.keySet().stream())
+    synchronized long oldestBlockStart(long unit) {
+        return Stream.concat(storedBlockIds().stream(), unstored.keySet().stream())
                 .mapToLong(id -> Math.ceilDiv(id, unit) * unit)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
 
     /** Adds the history of a time range, from memory and from files, to the result of a query. */
-    void tell(History.Query query, Story answer, long fromMillis, long toMillis) {
+    void read(History.Query query, HistorySegment answer, long fromMillis, long toMillis) {
         List<Long> inFiles;
         synchronized (this) {
-            unstored.values().forEach(block -> answer.add(block.about(query), fromMillis, toMillis));
-            inFiles = stored().stream().filter(id -> !unstored.containsKey(id)).toList();
+            unstored.values().forEach(block -> answer.add(block.select(query), fromMillis, toMillis));
+            inFiles = storedBlockIds().stream()
+                    .filter(id -> !unstored.containsKey(id))
+                    .toList();
         }
         long from = Math.max(fromMillis, query.steps().fromMillis());
         long to = Math.min(toMillis, query.steps().toMillis());
@@ -170,17 +179,17 @@ final class Resolution {
     /**
      * Adds one history file to a query result. A deleted file is skipped, and a damaged file is skipped and set aside.
      */
-    private void addStored(long id, History.Query query, Story answer, long fromMillis, long toMillis) {
-        String file = file(id);
+    private void addStored(long id, History.Query query, HistorySegment answer, long fromMillis, long toMillis) {
+        String file = fileName(id);
         long size = files.size(file); // read the size first, because the file may be deleted at any moment
         try (InputStream in = files.open(file)) {
-            Story block = BlockBytes.read(in, size, query, History.roomOfABlock());
-            answer.add(block.about(query), fromMillis, toMillis);
+            HistorySegment block = HistoryFileFormat.read(in, size, query, History.newBlockBudget());
+            answer.add(block.select(query), fromMillis, toMillis);
         } catch (NoSuchFileException e) {
             // The file has expired and was deleted after the directory was listed.
-        } catch (BlockBytes.NewerVersionException e) {
-            if (!isNewerSaid) {
-                isNewerSaid = true;
+        } catch (HistoryFileFormat.NewerVersionException e) {
+            if (!hasLoggedNewerVersion) {
+                hasLoggedNewerVersion = true;
                 LOG.warn("{} of the history in {} is left out, as are others like it: {}", file, files, e.getMessage());
             }
         } catch (FileSystemException e) {

@@ -19,16 +19,16 @@ import java.util.Set;
  * @param entries the events, newest first
  * @param more whether older matching events were cut off by the limit
  */
-public record SearchResult(List<Entry> entries, boolean more) {
+public record EventSearchResult(List<Entry> entries, boolean more) {
     /**
      * Equal host events from different nodes within this time are duplicates. The window is wide because followers
      * probe less often than the leader.
      */
-    static final Duration SAME = Duration.ofSeconds(15);
+    static final Duration DUPLICATE_WINDOW = Duration.ofSeconds(15);
 
     /** An event that is kept in the merged result, and the nodes that reported it. */
-    private record Notice(Entry entry, Set<String> nodes) {
-        boolean isToldBy(Entry other) {
+    private record MergedEvent(Entry entry, Set<String> nodes) {
+        boolean isDuplicatedBy(Entry other) {
             return !nodes.contains(other.node())
                     && entry.kind() == other.kind()
                     && entry.topic() == other.topic()
@@ -37,7 +37,7 @@ public record SearchResult(List<Entry> entries, boolean more) {
         }
     }
 
-    public SearchResult {
+    public EventSearchResult {
         entries = List.copyOf(entries);
     }
 
@@ -48,16 +48,16 @@ public record SearchResult(List<Entry> entries, boolean more) {
      *
      * @param limit maximum number of events
      */
-    public static SearchResult merge(List<SearchResult> answers, int limit) {
+    public static EventSearchResult merge(List<EventSearchResult> answers, int limit) {
         List<Entry> oldestFirst = answers.stream()
                 .flatMap(answer -> answer.entries.stream())
                 .distinct() // a node started from a copy of another node's files reports the same events
                 .sorted(Entry.NEWEST_FIRST.reversed())
                 .toList();
-        List<Notice> told = new ArrayList<>();
+        List<MergedEvent> kept = new ArrayList<>();
         for (Entry entry : oldestFirst) {
-            if (!isKnown(told, entry)) {
-                told.add(new Notice(entry, new HashSet<>(Set.of(entry.node()))));
+            if (!mergeIfDuplicate(kept, entry)) {
+                kept.add(new MergedEvent(entry, new HashSet<>(Set.of(entry.node()))));
             }
         }
         // If a node's result was truncated, the merged list is complete only back to that result's oldest event.
@@ -66,28 +66,28 @@ public record SearchResult(List<Entry> entries, boolean more) {
                 .mapToLong(answer -> answer.entries.getLast().atMillis())
                 .max()
                 .orElse(Long.MIN_VALUE);
-        List<Entry> merged = told.stream()
-                .map(Notice::entry)
+        List<Entry> merged = kept.stream()
+                .map(MergedEvent::entry)
                 .filter(entry -> entry.atMillis() >= complete)
                 .sorted(Entry.NEWEST_FIRST)
                 .limit(limit)
                 .toList();
-        return new SearchResult(merged, merged.size() < told.size() || complete > Long.MIN_VALUE);
+        return new EventSearchResult(merged, merged.size() < kept.size() || complete > Long.MIN_VALUE);
     }
 
     /**
      * Returns whether another node reported the same host event shortly before, and if so adds this node to that
      * report.
      */
-    private static boolean isKnown(List<Notice> told, Entry entry) {
+    private static boolean mergeIfDuplicate(List<MergedEvent> kept, Entry entry) {
         if (entry.topic() != Topic.HOSTS && entry.topic() != Topic.HOST_SOURCES) {
             return false;
         }
-        for (Notice before : told.reversed()) {
-            if (entry.atMillis() - before.entry.atMillis() > SAME.toMillis()) {
+        for (MergedEvent before : kept.reversed()) {
+            if (entry.atMillis() - before.entry.atMillis() > DUPLICATE_WINDOW.toMillis()) {
                 return false;
             }
-            if (before.isToldBy(entry)) {
+            if (before.isDuplicatedBy(entry)) {
                 before.nodes.add(entry.node());
                 return true;
             }
@@ -100,7 +100,7 @@ public record SearchResult(List<Entry> entries, boolean more) {
      *
      * @throws IOException if the response is malformed
      */
-    public static SearchResult parse(byte[] json) throws IOException {
+    public static EventSearchResult parse(byte[] json) throws IOException {
         Fields answer = Fields.parse(json);
         List<Entry> entries = new ArrayList<>();
         for (Object event : answer.list("Events")) {
@@ -113,6 +113,6 @@ public record SearchResult(List<Entry> entries, boolean more) {
                 entries.add(entry);
             }
         }
-        return new SearchResult(entries, answer.flag("More"));
+        return new EventSearchResult(entries, answer.flag("More"));
     }
 }

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param isKnown whether the history has any data for the metric
  * @param inForce the last recorded threshold; null if the metric has no history or is watch-only
  */
-public record WhatIf(
-        List<App> apps,
-        Bound bound,
+public record WhatIfResult(
+        List<AppComparison> apps,
+        Reliability bound,
         boolean isKnown,
         @Nullable Double inForce) {
 
     /** How the simulated throttled times relate to what would really have happened. */
-    public enum Bound {
+    public enum Reliability {
         /**
          * The simulated times are an upper bound, because throttled apps would have caused less lag than was recorded.
          */
@@ -40,7 +40,7 @@ public record WhatIf(
 
         private final String text;
 
-        Bound(String text) {
+        Reliability(String text) {
             this.text = text;
         }
 
@@ -56,8 +56,10 @@ public record WhatIf(
      * @param was null if the app was not throttled
      * @param wouldBe null if the app would not have been throttled
      */
-    public record App(
-            String name, @Nullable HeldApp was, @Nullable HeldApp wouldBe) {
+    public record AppComparison(
+            String name,
+            @Nullable ThrottledApp was,
+            @Nullable ThrottledApp wouldBe) {
         private long millis() {
             return wouldBe == null ? 0 : wouldBe.millis();
         }
@@ -66,44 +68,48 @@ public record WhatIf(
         public String text() {
             long before = was == null ? 0 : was.millis();
             if (wouldBe == null) {
-                return name + " would not have been held, and was for " + Summary.time(before);
+                return name + " would not have been held, and was for " + HistorySummary.formatDuration(before);
             }
-            String time = Summary.time(millis());
-            boolean isSame = before > 0 && time.equals(Summary.time(before));
-            String cause = wouldBe.cause("because of ");
+            String time = HistorySummary.formatDuration(millis());
+            boolean isSame = before > 0 && time.equals(HistorySummary.formatDuration(before));
+            String cause = wouldBe.describeCause("because of ");
             return name + " would have been held for " + time
-                    + (isSame ? ", as it was" : before == 0 ? ", and was not" : " instead of " + Summary.time(before))
-                    + wouldBe.stretch() + (cause.isEmpty() ? "" : ", " + cause);
+                    + (isSame
+                            ? ", as it was"
+                            : before == 0 ? ", and was not" : " instead of " + HistorySummary.formatDuration(before))
+                    + wouldBe.describeLongestWait() + (cause.isEmpty() ? "" : ", " + cause);
         }
     }
 
     /** Pairs each app's recorded throttling with its simulated throttling. */
-    public static WhatIf of(List<HeldApp> was, List<HeldApp> wouldBe, Trial trial) {
-        Map<String, HeldApp> before = new HashMap<>();
+    public static WhatIfResult of(List<ThrottledApp> was, List<ThrottledApp> wouldBe, ThresholdSimulation simulation) {
+        Map<String, ThrottledApp> before = new HashMap<>();
         was.forEach(app -> before.put(app.app(), app));
-        List<App> apps = new ArrayList<>();
-        wouldBe.forEach(app -> apps.add(new App(app.app(), before.remove(app.app()), app)));
-        before.values().forEach(app -> apps.add(new App(app.app(), app, null)));
-        apps.sort(Comparator.comparingLong(App::millis).reversed().thenComparing(App::name));
-        Bound bound = trial.isInForce() ? Bound.EXACT : trial.isLower() ? Bound.UPPER : Bound.NONE;
-        return new WhatIf(apps, bound, trial.isKnown(), trial.inForce());
+        List<AppComparison> apps = new ArrayList<>();
+        wouldBe.forEach(app -> apps.add(new AppComparison(app.app(), before.remove(app.app()), app)));
+        before.values().forEach(app -> apps.add(new AppComparison(app.app(), app, null)));
+        apps.sort(Comparator.comparingLong(AppComparison::millis).reversed().thenComparing(AppComparison::name));
+        Reliability bound = simulation.isInForce()
+                ? Reliability.EXACT
+                : simulation.onlyAddsThrottling() ? Reliability.UPPER : Reliability.NONE;
+        return new WhatIfResult(apps, bound, simulation.isKnown(), simulation.inForce());
     }
 
     /**
      * Summarizes the result of the threshold simulation in a few sentences.
      *
-     * @param most maximum number of apps to name
+     * @param maxApps maximum number of apps to name
      */
-    public String text(String store, int most) {
+    public String text(String store, int maxApps) {
         if (!isKnown) {
             return "Nothing is known of " + store + " in this time.";
         }
         if (apps.isEmpty()) {
             return "No app would have been held on " + store + ", and none was.";
         }
-        Stream<String> named = apps.stream().limit(most).map(app -> app.text() + ".");
-        Stream<String> more = apps.size() > most
-                ? Stream.of(apps.size() - most + " more were or would have been held.")
+        Stream<String> named = apps.stream().limit(maxApps).map(app -> app.text() + ".");
+        Stream<String> more = apps.size() > maxApps
+                ? Stream.of(apps.size() - maxApps + " more were or would have been held.")
                 : Stream.of();
         return String.join(
                 " ",

@@ -9,69 +9,69 @@ import java.util.List;
  *
  * <p>Immutable.
  */
-public record Spans(List<Span> all) {
-    public static final Spans NONE = new Spans(List.of());
+public record TimeRanges(List<TimeRange> all) {
+    public static final TimeRanges NONE = new TimeRanges(List.of());
 
     /**
      * A time range in epoch milliseconds, with an inclusive start and an exclusive end.
      *
      * <p>Immutable.
      */
-    public record Span(long from, long to) {
+    public record TimeRange(long from, long to) {
         long length() {
             return to - from;
         }
     }
 
-    static Spans of(long from, long to) {
-        return from < to ? new Spans(List.of(new Span(from, to))) : NONE;
+    static TimeRanges of(long from, long to) {
+        return from < to ? new TimeRanges(List.of(new TimeRange(from, to))) : NONE;
     }
 
     /** Returns the union of time ranges, which may be unsorted and may overlap. */
-    static Spans union(List<Span> spans) {
-        List<Span> joined = new ArrayList<>();
-        for (Span span : spans.stream()
+    static TimeRanges union(List<TimeRange> spans) {
+        List<TimeRange> joined = new ArrayList<>();
+        for (TimeRange span : spans.stream()
                 .filter(any -> any.from < any.to)
-                .sorted(Comparator.comparingLong(Span::from))
+                .sorted(Comparator.comparingLong(TimeRange::from))
                 .toList()) {
             if (joined.isEmpty() || joined.getLast().to < span.from) {
                 joined.add(span);
             } else if (joined.getLast().to < span.to) {
-                joined.set(joined.size() - 1, new Span(joined.getLast().from, span.to));
+                joined.set(joined.size() - 1, new TimeRange(joined.getLast().from, span.to));
             }
         }
-        return new Spans(joined);
+        return new TimeRanges(joined);
     }
 
-    Spans plus(Spans other) {
-        List<Span> both = new ArrayList<>(all);
+    TimeRanges plus(TimeRanges other) {
+        List<TimeRange> both = new ArrayList<>(all);
         both.addAll(other.all);
         return union(both);
     }
 
     /** Returns the parts of these time ranges that {@code others} does not cover. */
-    Spans minus(Spans others) {
-        List<Span> left = new ArrayList<>();
+    TimeRanges minus(TimeRanges others) {
+        List<TimeRange> left = new ArrayList<>();
         int next = 0;
-        for (Span span : all) {
+        for (TimeRange span : all) {
             long from = span.from;
             while (next < others.all.size() && others.all.get(next).to <= from) {
                 next++;
             }
             for (int i = next; i < others.all.size() && others.all.get(i).from < span.to; i++) {
-                left.add(new Span(from, others.all.get(i).from));
+                left.add(new TimeRange(from, others.all.get(i).from));
                 from = others.all.get(i).to;
             }
-            left.add(new Span(from, span.to));
+            left.add(new TimeRange(from, span.to));
         }
         return union(left);
     }
 
-    Spans within(Spans others) {
+    TimeRanges intersect(TimeRanges others) {
         return minus(minus(others));
     }
 
-    boolean overlap(long from, long to) {
+    boolean overlaps(long from, long to) {
         return all.stream().anyMatch(span -> span.from < to && from < span.to);
     }
 }

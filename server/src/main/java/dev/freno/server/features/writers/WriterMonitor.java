@@ -7,7 +7,7 @@ import dev.freno.core.time.Moments;
 import dev.freno.server.events.Event;
 import dev.freno.server.events.Events;
 import dev.freno.server.features.Feature;
-import dev.freno.server.features.writers.WriterTally.Askers;
+import dev.freno.server.features.writers.WriterTally.CheckingApps;
 import dev.freno.server.net.Worker;
 import dev.freno.server.stores.RunningStore;
 import dev.freno.server.stores.check.Checker;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-final class WriterWatch implements Feature {
+final class WriterMonitor implements Feature {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final long REFUSING_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long USUAL_NANOS = Duration.ofSeconds(5).toNanos();
@@ -56,23 +56,23 @@ final class WriterWatch implements Feature {
     /**
      * The pause after a statistics query is this many times the query's duration, which limits the load on the primary.
      */
-    private static final int REST = 100;
+    private static final int PAUSE_FACTOR = 100;
 
     /**
      * Maximum number of connections for statistics queries. With more stores than this, only stores that refuse writes
      * are polled.
      */
-    static final int MOST = 100;
+    static final int MAX_CONNECTIONS = 100;
 
     /** Minimum time between two events about the same account writing without checks. */
-    private static final long TOLD_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final long REPORT_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
 
     /** How far back the record of the apps' checks reaches. */
     private static final Duration LONGEST_KNOWN = Duration.ofHours(24);
 
     private static final int MAX_REASONS = 100;
 
-    private static final Logger LOG = LoggerFactory.getLogger(WriterWatch.class);
+    private static final Logger LOG = LoggerFactory.getLogger(WriterMonitor.class);
 
     private final Supplier<List<RunningStore>> stores;
     private final BooleanSupplier leads;
@@ -80,12 +80,12 @@ final class WriterWatch implements Feature {
     private final Events events;
     private final Moments moments;
     private final Worker worker;
-    private final Map<StoreKey, Watched> watched = new ConcurrentHashMap<>();
+    private final Map<StoreKey, MonitoredStore> watched = new ConcurrentHashMap<>();
     /**
      * The causes of missing write statistics that were already logged. Each is logged once, because it may affect a
      * thousand stores.
      */
-    private final Set<String> toldReasons = ConcurrentHashMap.newKeySet();
+    private final Set<String> loggedReasons = ConcurrentHashMap.newKeySet();
 
     /** When this node became the leader; null while it is not the leader. */
     private volatile @Nullable Moment leadsSince;
@@ -94,15 +94,15 @@ final class WriterWatch implements Feature {
      * The polling state of one store. Non-volatile fields are guarded by this object's monitor, which is also held
      * during queries.
      */
-    private static final class Watched {
+    private static final class MonitoredStore {
         private final RunningStore store;
         private final WriterTally tally;
-        private final Map<String, Long> toldNanos = new HashMap<>();
+        private final Map<String, Long> reportedNanos = new HashMap<>();
         private volatile @Nullable Writers latest;
-        private volatile boolean isAsking;
+        private volatile boolean isPolling;
         private volatile boolean isOver;
         private volatile boolean isWanted = true;
-        private volatile long askedNanos = Long.MIN_VALUE / 2;
+        private volatile long polledNanos = Long.MIN_VALUE / 2;
         /** Minimum time from the start of one statistics query to the next. */
         private volatile long restNanos;
 
@@ -111,7 +111,7 @@ final class WriterWatch implements Feature {
         /** The previous session if it failed, because the server may still be running that session's query. */
         private @Nullable ServerSession broken;
 
-        private Watched(RunningStore store) {
+        private MonitoredStore(RunningStore store) {
             this.store = store;
             this.tally = new WriterTally(store.config().settings(Accounts.class).apps());
         }
@@ -119,15 +119,15 @@ final class WriterWatch implements Feature {
         private void disconnect() {
             ServerSession former = session;
             session = null;
-            tally.pause();
+            tally.resetBaseline();
             if (former != null) {
                 former.close();
             }
         }
     }
 
-    /** @param lastSeconds supplies the time of each app's last check on this node; see {@link Askers} */
-    WriterWatch(
+    /** @param lastSeconds supplies the time of each app's last check on this node; see {@link CheckingApps} */
+    WriterMonitor(
             Supplier<List<RunningStore>> stores,
             BooleanSupplier leads,
             Supplier<@Nullable Map<String, Long>> lastSeconds,
@@ -148,8 +148,8 @@ final class WriterWatch implements Feature {
 
     @Override
     public @Nullable StoreNote note(StoreKey store) {
-        Watched known = watched.get(store);
-        Writers latest = known == null ? null : known.latest;
+        MonitoredStore monitored = watched.get(store);
+        Writers latest = monitored == null ? null : monitored.latest;
         return latest == null ? null : new WriterNote(latest);
     }
 
@@ -160,26 +160,27 @@ final class WriterWatch implements Feature {
         long connected =
                 watched.values().stream().filter(each -> each.session != null).count();
         for (RunningStore store : present) {
-            Watched known = watched.get(store.key());
-            if (known == null || known.store != store) {
-                Watched former = known;
-                known = new Watched(store);
-                watched.put(store.key(), known);
+            MonitoredStore monitored = watched.get(store.key());
+            if (monitored == null || monitored.store != store) {
+                MonitoredStore former = monitored;
+                monitored = new MonitoredStore(store);
+                watched.put(store.key(), monitored);
                 if (former != null) {
-                    end(former);
+                    stopPolling(former);
                 }
             }
             boolean refuses = store.live().refusedNanos(now.nanos()) > 0;
             long pause = refuses ? REFUSING_NANOS : USUAL_NANOS;
-            if (!known.isAsking && now.nanos() - known.askedNanos >= Math.max(pause, known.restNanos)) {
-                boolean isNew = known.session == null;
-                known.isWanted = present.size() <= MOST || (refuses && !(isNew && connected >= MOST));
-                connected += known.isWanted && isNew ? 1 : 0;
-                ask(known, now.nanos());
+            if (!monitored.isPolling && now.nanos() - monitored.polledNanos >= Math.max(pause, monitored.restNanos)) {
+                boolean isNew = monitored.session == null;
+                monitored.isWanted =
+                        present.size() <= MAX_CONNECTIONS || (refuses && !(isNew && connected >= MAX_CONNECTIONS));
+                connected += monitored.isWanted && isNew ? 1 : 0;
+                pollAsync(monitored, now.nanos());
             }
         }
         watched.values().stream().filter(each -> !present.contains(each.store)).forEach(gone -> {
-            end(gone);
+            stopPolling(gone);
             watched.remove(gone.store.key(), gone);
         });
     }
@@ -187,29 +188,29 @@ final class WriterWatch implements Feature {
     /**
      * Polls a store's primary on a new virtual thread, because the query may block until the store's probe deadline.
      */
-    private void ask(Watched it, long nowNanos) {
-        it.isAsking = true;
-        it.askedNanos = nowNanos;
-        Thread.ofVirtual().name("freno-writers " + it.store.key()).start(() -> {
-            synchronized (it) {
+    private void pollAsync(MonitoredStore monitored, long nowNanos) {
+        monitored.isPolling = true;
+        monitored.polledNanos = nowNanos;
+        Thread.ofVirtual().name("freno-writers " + monitored.store.key()).start(() -> {
+            synchronized (monitored) {
                 try {
-                    it.restNanos = RARE_NANOS;
-                    it.restNanos = it.isOver ? RARE_NANOS : step(it);
+                    monitored.restNanos = RARE_NANOS;
+                    monitored.restNanos = monitored.isOver ? RARE_NANOS : pollPrimary(monitored);
                 } catch (ServerException lost) {
-                    it.broken = it.session == null ? it.broken : it.session;
-                    it.disconnect();
-                    it.latest = Writers.unknown("the primary cannot be asked: " + lost.detail());
+                    monitored.broken = monitored.session == null ? monitored.broken : monitored.session;
+                    monitored.disconnect();
+                    monitored.latest = Writers.unknown("the primary cannot be asked: " + lost.detail());
                 } catch (RuntimeException | Error bug) {
-                    LOG.error("asking who writes to {} failed", it.store.key(), bug);
-                    it.disconnect();
+                    LOG.error("asking who writes to {} failed", monitored.store.key(), bug);
+                    monitored.disconnect();
                 }
             }
-            it.isAsking = false;
+            monitored.isPolling = false;
         });
     }
 
     /** Stops polling a store, and closes its connection in the background once any running query has finished. */
-    private static void end(Watched gone) {
+    private static void stopPolling(MonitoredStore gone) {
         gone.isOver = true;
         Thread.ofVirtual().start(() -> {
             synchronized (gone) {
@@ -222,56 +223,57 @@ final class WriterWatch implements Feature {
      * Reads the primary's per-account write counters once, and returns the minimum pause before the next query in
      * nanoseconds.
      */
-    private long step(Watched it) throws ServerException {
+    private long pollPrimary(MonitoredStore monitored) throws ServerException {
         Moment since = leadsSince;
-        InstanceKey primary = writer(it.store.roles());
+        InstanceKey primary = findSolePrimary(monitored.store.roles());
         // Connect only while the probe connection works, so that a struggling server gets no extra connection, and
         // scarce connections go to the probes.
-        boolean isWell = primary != null && it.store.isConnected(primary);
+        boolean isWell = primary != null && monitored.store.isConnected(primary);
         if (since == null
                 || primary == null
                 || !isWell
-                || !it.isWanted
-                || it.store.live().isDormant()) {
-            it.disconnect();
-            it.latest = null;
+                || !monitored.isWanted
+                || monitored.store.live().isDormant()) {
+            monitored.disconnect();
+            monitored.latest = null;
             return 0;
         }
-        if (!primary.equals(it.server)) {
-            it.disconnect();
-            it.broken = null;
-            it.server = primary;
+        if (!primary.equals(monitored.server)) {
+            monitored.disconnect();
+            monitored.broken = null;
+            monitored.server = primary;
         }
-        ServerSession session = it.session;
+        ServerSession session = monitored.session;
         if (session == null) {
-            ServerSettings settings = (ServerSettings) it.store.config().kind();
-            session = settings.connector(it.store.config().probe().deadline(), moments)
-                    .connectAfter(it.broken, primary);
-            it.broken = null;
-            it.session = session;
+            ServerSettings settings = (ServerSettings) monitored.store.config().kind();
+            session = settings.connector(monitored.store.config().probe().deadline(), moments)
+                    .connectAfter(monitored.broken, primary);
+            monitored.broken = null;
+            monitored.session = session;
         }
-        long askedNanos = moments.now().nanos();
+        long polledNanos = moments.now().nanos();
         return switch (session.accounts()) {
             case NotCounted none -> {
-                it.disconnect();
-                it.latest = Writers.unknown(none.why());
-                if (!toldReasons.contains(none.why()) && toldReasons.size() < MAX_REASONS) {
-                    toldReasons.add(none.why());
-                    LOG.info("who writes to {} is not known: {}", it.store.key(), none.why());
+                monitored.disconnect();
+                monitored.latest = Writers.unknown(none.why());
+                if (!loggedReasons.contains(none.why()) && loggedReasons.size() < MAX_REASONS) {
+                    loggedReasons.add(none.why());
+                    LOG.info("who writes to {} is not known: {}", monitored.store.key(), none.why());
                 }
                 yield RARE_NANOS;
             }
             case WrittenByAccount counted -> {
                 Moment now = moments.now();
-                long refusedNanos = behindNanos(it.store.live(), now);
+                long refusedNanos = behindNanos(monitored.store.live(), now);
                 Duration leading = Duration.ofNanos(now.nanos() - since.nanos());
-                Duration known = leading.compareTo(LONGEST_KNOWN) < 0 ? leading : LONGEST_KNOWN;
-                it.tally.add(counted, now.nanos());
-                Writers latest = it.tally.present(new Askers(lastSeconds.get(), known), refusedNanos, now);
-                it.latest = latest;
-                tell(it, latest.silent(), now.nanos());
+                Duration observedFor = leading.compareTo(LONGEST_KNOWN) < 0 ? leading : LONGEST_KNOWN;
+                monitored.tally.add(counted, now.nanos());
+                Writers latest =
+                        monitored.tally.summarize(new CheckingApps(lastSeconds.get(), observedFor), refusedNanos, now);
+                monitored.latest = latest;
+                publishSilentWriter(monitored, latest.silent(), now.nanos());
                 // Cap the pause, because a machine that froze during the query would otherwise stop polling for hours.
-                yield Math.min(REST * (now.nanos() - askedNanos), RARE_NANOS);
+                yield Math.min(PAUSE_FACTOR * (now.nanos() - polledNanos), RARE_NANOS);
             }
         };
     }
@@ -280,7 +282,7 @@ final class WriterWatch implements Feature {
      * Returns the only server that replicates from no other, under the first of its names, or null if there are several
      * such servers or none.
      */
-    static @Nullable InstanceKey writer(Roles roles) {
+    static @Nullable InstanceKey findSolePrimary(Roles roles) {
         SortedMap<InstanceKey, String> pure = new TreeMap<>(roles.primaries());
         pure.keySet().removeIf(server -> !roles.isPurePrimary(server));
         pure.replaceAll((server, id) -> id.isEmpty() ? server.toString() : id);
@@ -295,17 +297,17 @@ final class WriterWatch implements Feature {
         return Checker.verdict(store.state(), now).decisive().reason().hasValue() ? store.refusedNanos(now.nanos()) : 0;
     }
 
-    private void tell(Watched it, @Nullable Writer silent, long nowNanos) {
-        it.toldNanos.values().removeIf(told -> nowNanos - told > TOLD_NANOS);
-        if (silent != null && it.toldNanos.putIfAbsent(silent.account(), nowNanos) == null) {
+    private void publishSilentWriter(MonitoredStore monitored, @Nullable Writer silent, long nowNanos) {
+        monitored.reportedNanos.values().removeIf(reported -> nowNanos - reported > REPORT_INTERVAL_NANOS);
+        if (silent != null && monitored.reportedNanos.putIfAbsent(silent.account(), nowNanos) == null) {
             events.publish(new Event.SilentWriter(
-                    it.store.key(), silent.account(), silent.apps(), silent.share(), silent.silentFor()));
+                    monitored.store.key(), silent.account(), silent.apps(), silent.share(), silent.silentFor()));
         }
     }
 
     @Override
     public void stop() {
         var _ = worker.close(TICK);
-        watched.values().forEach(WriterWatch::end);
+        watched.values().forEach(WriterMonitor::stopPolling);
     }
 }

@@ -4,7 +4,7 @@ import dev.freno.core.check.Finding;
 import dev.freno.core.check.Reason;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.server.features.history.StoreSeries.HostMetric;
-import dev.freno.server.features.history.StoreSeries.Room;
+import dev.freno.server.features.history.StoreSeries.SeriesBudget;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -34,19 +34,19 @@ import org.jspecify.annotations.Nullable;
  * check series count | for each: app, reason, counts
  * </pre>
  */
-final class SeriesBytes {
+final class SeriesCodec {
     private static final int BUFFER = 8 << 10;
 
     /**
      * The ten low mantissa bits of a float, which are rounded away for better compression. The remaining 13 bits give
      * about four decimal digits.
      */
-    private static final int NOISE = 0x3ff;
+    private static final int DROPPED_BITS = 0x3ff;
 
     private static final Map<String, Reason> REASONS =
             Arrays.stream(Reason.values()).collect(Collectors.toUnmodifiableMap(Reason::name, reason -> reason));
 
-    private SeriesBytes() {}
+    private SeriesCodec() {}
 
     /**
      * Encodes and compresses the time series of one store.
@@ -56,8 +56,8 @@ final class SeriesBytes {
     static byte[] write(StoreSeries series, Deflater deflater) throws IOException {
         deflater.reset();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (Output out =
-                new Output(new BufferedOutputStream(new DeflaterOutputStream(bytes, deflater, BUFFER), BUFFER))) {
+        try (DictionaryOutput out = new DictionaryOutput(
+                new BufferedOutputStream(new DeflaterOutputStream(bytes, deflater, BUFFER), BUFFER))) {
             out.writeInt(series.metrics().size());
             for (Map.Entry<String, @Nullable Finding[]> metric :
                     series.metrics().entrySet()) {
@@ -69,7 +69,7 @@ final class SeriesBytes {
                 out.writeText(host.getKey().host().toString());
                 out.writeText(host.getKey().metric());
                 for (float value : host.getValue()) {
-                    out.writeFloat(rounded(value));
+                    out.writeFloat(dropLowBits(value));
                 }
             }
             out.writeInt(series.apps().values().stream().mapToInt(Map::size).sum());
@@ -86,7 +86,7 @@ final class SeriesBytes {
         return bytes.toByteArray();
     }
 
-    private static void writeFindings(@Nullable Finding[] findings, Output out) throws IOException {
+    private static void writeFindings(@Nullable Finding[] findings, DictionaryOutput out) throws IOException {
         for (Finding each : findings) {
             out.writeText(each == null ? null : each.reason().name());
         }
@@ -94,43 +94,47 @@ final class SeriesBytes {
             out.writeText(each == null || each.host() == null ? null : String.valueOf(each.host()));
         }
         for (Finding each : findings) {
-            out.writeFloat(each != null && each.reason().hasValue() ? rounded(each.value()) : 0);
+            out.writeFloat(each != null && each.reason().hasValue() ? dropLowBits(each.value()) : 0);
         }
         for (Finding each : findings) {
             out.writeFloat(each == null ? 0 : (float) Math.min(each.threshold(), StoreSeries.MAX_VALUE));
         }
         for (Finding each : findings) {
-            out.writeFloat(each != null && each.reason().hasValue() ? rounded(each.shownLoad()) : 0);
+            out.writeFloat(each != null && each.reason().hasValue() ? dropLowBits(each.shownLoad()) : 0);
         }
     }
 
-    private static float rounded(double value) {
+    private static float dropLowBits(double value) {
         float kept = (float) Math.min(value, StoreSeries.MAX_VALUE);
-        return Float.isFinite(kept) ? Float.intBitsToFloat(Float.floatToIntBits(kept) + NOISE / 2 & ~NOISE) : kept;
+        return Float.isFinite(kept)
+                ? Float.intBitsToFloat(Float.floatToIntBits(kept) + DROPPED_BITS / 2 & ~DROPPED_BITS)
+                : kept;
     }
 
     /**
      * Decodes the time series of one store from untrusted bytes. Data with a check reason that only a newer freno
      * defines is skipped.
      *
-     * @param room limits the number of time series; further series are skipped
+     * @param budget limits the number of time series; further series are skipped
      * @throws IOException if the bytes are damaged
      */
-    static StoreSeries read(byte[] bytes, int steps, Room room) throws IOException {
-        StoreSeries series = new StoreSeries(steps, room);
-        try (Input in = new Input(new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes))))) {
+    static StoreSeries read(byte[] bytes, int steps, SeriesBudget budget) throws IOException {
+        StoreSeries series = new StoreSeries(steps, budget);
+        try (DictionaryInput in = new DictionaryInput(
+                new BufferedInputStream(new InflaterInputStream(new ByteArrayInputStream(bytes))))) {
             for (int left = in.readInt(); left > 0; left--) {
-                readFindings(series, in.needText(), steps, in);
+                readFindings(series, in.readRequiredText(), steps, in);
             }
             for (int left = in.readInt(); left > 0; left--) {
-                HostMetric host = new HostMetric(InstanceKey.parse(in.needText(), InstanceKey.NO_PORT), in.needText());
+                HostMetric host = new HostMetric(
+                        InstanceKey.parse(in.readRequiredText(), InstanceKey.NO_PORT), in.readRequiredText());
                 for (int i = 0; i < steps; i++) {
                     series.add(i, host, in.readFloat());
                 }
             }
             for (int left = in.readInt(); left > 0; left--) {
-                String app = in.needText();
-                Reason reason = REASONS.get(in.needText());
+                String app = in.readRequiredText();
+                Reason reason = REASONS.get(in.readRequiredText());
                 for (int i = 0; i < steps; i++) {
                     int count = in.readInt();
                     if (reason != null && count > 0) {
@@ -147,7 +151,8 @@ final class SeriesBytes {
         return series;
     }
 
-    private static void readFindings(StoreSeries series, String metric, int steps, Input in) throws IOException {
+    private static void readFindings(StoreSeries series, String metric, int steps, DictionaryInput in)
+            throws IOException {
         @Nullable String[] reasons = in.readTexts(steps);
         @Nullable String[] hosts = in.readTexts(steps);
         float[] values = in.readFloats(steps);
@@ -174,13 +179,13 @@ final class SeriesBytes {
      * An output stream with dictionary encoding: a string is written in full at its first use, and later only as an
      * index.
      */
-    static final class Output extends DataOutputStream {
+    static final class DictionaryOutput extends DataOutputStream {
         /** The dictionary index that stands for a null string. */
         private static final int NONE = 0xffff;
 
         private final Map<String, Integer> numbers = new HashMap<>();
 
-        Output(OutputStream out) {
+        DictionaryOutput(OutputStream out) {
             super(out);
         }
 
@@ -198,17 +203,17 @@ final class SeriesBytes {
         }
     }
 
-    /** An input stream that decodes the dictionary-encoded strings of {@link Output}. */
-    static final class Input extends DataInputStream {
+    /** An input stream that decodes the dictionary-encoded strings of {@link DictionaryOutput}. */
+    static final class DictionaryInput extends DataInputStream {
         private final List<String> texts = new ArrayList<>();
 
-        Input(InputStream in) {
+        DictionaryInput(InputStream in) {
             super(in);
         }
 
         private @Nullable String readText() throws IOException {
             int number = readUnsignedShort();
-            if (number == Output.NONE) {
+            if (number == DictionaryOutput.NONE) {
                 return null;
             }
             if (number == texts.size()) {
@@ -236,7 +241,7 @@ final class SeriesBytes {
             return all;
         }
 
-        String needText() throws IOException {
+        String readRequiredText() throws IOException {
             String text = readText();
             if (text == null) {
                 throw new IOException("a text is missing");

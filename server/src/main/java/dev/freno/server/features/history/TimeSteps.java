@@ -9,42 +9,42 @@ package dev.freno.server.features.history;
  * @param stepMillis length of each step, positive
  * @param count number of steps, at least 1
  */
-public record Steps(long fromMillis, long stepMillis, int count) {
+public record TimeSteps(long fromMillis, long stepMillis, int count) {
     /** Maximum number of time steps that a history request may ask for. */
     public static final int MAX_POINTS = 1_000;
 
     private static final int SECOND = 1_000;
 
-    public Steps {
+    public TimeSteps {
         if (stepMillis < 1 || count < 1) {
             throw new IllegalArgumentException(count + " steps of " + stepMillis + " ms");
         }
     }
 
     /** Divides a time range into at most {@code points} steps, each a whole number of seconds long. */
-    public static Steps covering(long fromMillis, long toMillis, int points) {
+    public static TimeSteps covering(long fromMillis, long toMillis, int points) {
         long from = Math.floorDiv(fromMillis, SECOND);
         long seconds = Math.max(1, Math.ceilDiv(toMillis, SECOND) - from);
         long step = Math.ceilDiv(seconds, points);
-        return new Steps(from * SECOND, step * SECOND, Math.toIntExact(Math.ceilDiv(seconds, step)));
+        return new TimeSteps(from * SECOND, step * SECOND, Math.toIntExact(Math.ceilDiv(seconds, step)));
     }
 
     /** Returns the start of a time step in epoch milliseconds. */
-    public long at(int step) {
+    public long startOf(int step) {
         return fromMillis + step * stepMillis;
     }
 
     /** Returns the end of the last time step in epoch milliseconds. */
     public long toMillis() {
-        return at(count);
+        return startOf(count);
     }
 
     /** Returns the index of the step that contains a time, or of the nearest step if the time is outside the axis. */
-    int nearest(long millis) {
+    int nearestStep(long millis) {
         return Math.clamp(Math.floorDiv(millis - fromMillis, stepMillis), 0, count - 1);
     }
 
-    boolean holds(long millis) {
+    boolean contains(long millis) {
         return millis >= fromMillis && millis < toMillis();
     }
 }

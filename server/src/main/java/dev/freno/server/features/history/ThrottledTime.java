@@ -1,0 +1,79 @@
+package dev.freno.server.features.history;
+
+import dev.freno.core.check.RetryAfter;
+
+/**
+ * Estimates how long an app was throttled, from the number of its refused and allowed checks in each time step. An app
+ * counts as throttled from a refused check until its next allowed check. Apps sleep between checks, so a step without
+ * checks continues the wait. After {@link #GIVE_UP_MILLIS} without a check, the app is assumed to have given up.
+ *
+ * <p>A wait that begins in one step and is over in the next counts {@link #MIN_SLEEP_MILLIS} for each refused check. If
+ * the wait continues, its first step counts in full.
+ *
+ * <p>In a step with both refused and allowed checks, their order is unknown. The checks are assumed to be evenly
+ * spaced, but each refused check counts at least {@link #MIN_SLEEP_MILLIS}, because clients that may write check more
+ * often than clients that wait.
+ *
+ * <p>Immutable.
+ *
+ * @param millis total throttled time
+ * @param longestMillis longest uninterrupted wait
+ * @param stretchMillis length of the current wait, or 0 if the app is not waiting
+ * @param silentMillis time since the app's last refused check, or {@link #NOT_WAITING} if a check may have been allowed
+ *     since
+ * @param openMillis the uncounted remainder of the wait's first step, which is added if the wait continues
+ */
+record ThrottledTime(long millis, long longestMillis, long stretchMillis, long silentMillis, long openMillis) {
+    /**
+     * Time without checks after which a refused app is assumed to have given up: the longest {@code Retry-After} that
+     * freno sends, plus one ten-second step.
+     */
+    static final long GIVE_UP_MILLIS = RetryAfter.LONGEST_SECONDS * 1_000 + 10_000;
+
+    /** The minimum time that a client is assumed to sleep after a refused check. */
+    static final long MIN_SLEEP_MILLIS = 1_000;
+
+    private static final long NOT_WAITING = -1;
+
+    static final ThrottledTime NONE = new ThrottledTime(0, 0, 0, NOT_WAITING, 0);
+
+    /** Returns the throttled time after one more time step with the given numbers of refused and allowed checks. */
+    ThrottledTime after(long stepMillis, long refused, long allowed) {
+        if (refused == 0) {
+            return allowed > 0 || silentMillis == NOT_WAITING ? endWait() : afterStepWithoutChecks(stepMillis);
+        }
+        if (allowed == 0 && silentMillis == NOT_WAITING) {
+            long part = Math.min(stepMillis, refused * MIN_SLEEP_MILLIS);
+            ThrottledTime begun = endWait().extendWait(part, 0);
+            return new ThrottledTime(
+                    begun.millis, begun.longestMillis, begun.stretchMillis, begun.silentMillis, stepMillis - part);
+        }
+        if (allowed == 0) {
+            return extendWait(stepMillis, 0);
+        }
+        long rest = Math.max(MIN_SLEEP_MILLIS, stepMillis / (refused + allowed));
+        long part = Math.min(stepMillis, refused * rest);
+        // If the app was already waiting, the refused checks finish that wait. Otherwise they start a new wait.
+        return silentMillis == NOT_WAITING
+                ? endWait().extendWait(part, NOT_WAITING)
+                : extendWait(part, NOT_WAITING).endWait();
+    }
+
+    private ThrottledTime afterStepWithoutChecks(long stepMillis) {
+        long left = GIVE_UP_MILLIS - silentMillis;
+        return stepMillis < left
+                ? extendWait(stepMillis, silentMillis + stepMillis)
+                : extendWait(left, NOT_WAITING).endWait();
+    }
+
+    private ThrottledTime extendWait(long more, long silent) {
+        long stretch = stretchMillis + openMillis + more;
+        return new ThrottledTime(millis + openMillis + more, Math.max(longestMillis, stretch), stretch, silent, 0);
+    }
+
+    private ThrottledTime endWait() {
+        return stretchMillis == 0 && silentMillis == NOT_WAITING
+                ? this
+                : new ThrottledTime(millis, longestMillis, 0, NOT_WAITING, 0);
+    }
+}

@@ -69,7 +69,7 @@ public final class HistoryMerger {
                 }
             });
         }
-        TimeRanges unknown = TimeRanges.of(steps.fromMillis(), toMillis).minus(leaderRanges);
+        TimeRanges unknown = TimeRanges.of(steps.fromMillis(), toMillis).subtract(leaderRanges);
         return new MergedHistory(segment, findGaps(responses, silent, unknown));
     }
 
@@ -82,9 +82,9 @@ public final class HistoryMerger {
                 .mapToLong(TimeRanges.TimeRange::from)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        TimeRanges recorded = unknown.minus(TimeRanges.of(Long.MIN_VALUE, first));
+        TimeRanges recorded = unknown.subtract(TimeRanges.of(Long.MIN_VALUE, first));
         for (NodeSegment node : responses) {
-            recorded.minus(node.segment().runningRanges())
+            recorded.subtract(node.segment().runningRanges())
                     .all()
                     .forEach(span -> missing.add(new HistoryGap(node.node(), span, "has no record of that time")));
         }

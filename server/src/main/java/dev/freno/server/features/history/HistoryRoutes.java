@@ -270,7 +270,7 @@ public final class HistoryRoutes {
             JsonWriter json = beginResponse("Store", name)
                     .put("Summary", HistorySummary.of(shortName, steps(), store, tally, toMillis, zone, units))
                     .openArray("Held");
-            tally.held()
+            tally.throttledApps()
                     .forEach(app -> putThrottledTime(
                                     json.openObject()
                                             .put("App", app.app())

@@ -65,7 +65,7 @@ public final class HistorySummary {
             long toMillis,
             ZoneId zone,
             Function<String, @Nullable String> units) {
-        List<ThrottledApp> held = tally.held();
+        List<ThrottledApp> held = tally.throttledApps();
         String apps = store.apps().isEmpty()
                 ? " No app asked."
                 : held.isEmpty()
@@ -87,7 +87,7 @@ public final class HistorySummary {
             }
         }
         List<WorstFinding> refused = recorded.stream()
-                .filter(step -> StoreSeries.refuses(step.finding))
+                .filter(step -> StoreSeries.refusesWrites(step.finding))
                 .toList();
         if (recorded.isEmpty()) {
             return "Nothing is known of " + name + " from " + formatTime(steps.fromMillis()) + " to "

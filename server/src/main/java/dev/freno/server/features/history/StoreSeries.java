@@ -132,7 +132,7 @@ public final class StoreSeries {
     }
 
     /** Returns whether a finding counts as a refusal of writes. {@code NOT_COLLECTED_YET} at startup does not count. */
-    static boolean refuses(@Nullable Finding finding) {
+    static boolean refusesWrites(@Nullable Finding finding) {
         return finding != null && finding.reason() != Reason.OK && finding.reason() != Reason.NOT_COLLECTED_YET;
     }
 

@@ -47,8 +47,8 @@ public final class ThrottledTimeRoutes {
                     history.replayAll(groupQuery, GroupHistoryQuery.BATCH_STEPS_ALL_STORES, tallies);
             return routes.makeOfPast(() -> {
                 List<ThrottledAppOnStore> all = new ArrayList<>();
-                tallies.forEach(
-                        (store, tally) -> tally.held().forEach(held -> all.add(new ThrottledAppOnStore(store, held))));
+                tallies.forEach((store, tally) ->
+                        tally.throttledApps().forEach(held -> all.add(new ThrottledAppOnStore(store, held))));
                 all.sort(Comparator.comparingLong(app -> -app.held.millis()));
                 JsonWriter json = putRange(JsonWriter.object(), groupQuery).openArray("Held");
                 for (ThrottledAppOnStore app : all) {
@@ -89,7 +89,7 @@ public final class ThrottledTimeRoutes {
             ThrottledTimeTally wouldBe = groupQuery.newTally(trial);
             List<HistoryMerger.HistoryGap> missing =
                     HistoryRoutes.replay(groupQuery, name, live, List.of(was, wouldBe));
-            WhatIfResult result = WhatIfResult.of(was.held(), wouldBe.held(), trial);
+            WhatIfResult result = WhatIfResult.of(was.throttledApps(), wouldBe.throttledApps(), trial);
             Long knownFrom = was.knownFrom();
             JsonWriter json = putRange(JsonWriter.object().put("Store", name), groupQuery)
                     .put("KnownFrom", knownFrom == null ? null : Instant.ofEpochMilli(knownFrom))

@@ -74,10 +74,10 @@ public final class ThrottledTimeTally {
         Finding worst = store.worstFinding(step);
         if (worst != null) {
             knownFrom = Math.min(knownFrom, atMillis);
-            refusedMillis += StoreSeries.refuses(worst) ? millis : 0;
-            silentMillis += StoreSeries.refuses(worst) && !worst.reason().hasValue() ? millis : 0;
+            refusedMillis += StoreSeries.refusesWrites(worst) ? millis : 0;
+            silentMillis += StoreSeries.refusesWrites(worst) && !worst.reason().hasValue() ? millis : 0;
         }
-        InstanceKey ofStore = worst != null && StoreSeries.refuses(worst) ? worst.host() : null;
+        InstanceKey ofStore = worst != null && StoreSeries.refusesWrites(worst) ? worst.host() : null;
         InstanceKey host = simulated.host() == null ? ofStore : simulated.host();
         apps.forEach((name, app) -> add(app, store.apps().getOrDefault(name, Map.of()), step, millis, simulated, host));
     }
@@ -149,7 +149,7 @@ public final class ThrottledTimeTally {
     }
 
     /** Returns the apps that were throttled, ordered by throttled time, longest first. */
-    public List<ThrottledApp> held() {
+    public List<ThrottledApp> throttledApps() {
         return apps.entrySet().stream()
                 .map(app -> summarize(app.getKey(), app.getValue()))
                 .filter(app -> app.refused() > 0)

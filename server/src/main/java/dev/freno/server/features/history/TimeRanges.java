@@ -50,7 +50,7 @@ public record TimeRanges(List<TimeRange> all) {
     }
 
     /** Returns the parts of these time ranges that {@code others} does not cover. */
-    TimeRanges minus(TimeRanges others) {
+    TimeRanges subtract(TimeRanges others) {
         List<TimeRange> left = new ArrayList<>();
         int next = 0;
         for (TimeRange span : all) {
@@ -68,7 +68,7 @@ public record TimeRanges(List<TimeRange> all) {
     }
 
     TimeRanges intersect(TimeRanges others) {
-        return minus(minus(others));
+        return subtract(subtract(others));
     }
 
     boolean overlaps(long from, long to) {

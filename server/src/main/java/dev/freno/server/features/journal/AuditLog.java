@@ -128,7 +128,7 @@ final class AuditLog implements AutoCloseable {
     /**
      * Returns the number of audit lines dropped since startup, because of write errors or too many refused requests.
      */
-    long missing() {
+    long droppedLines() {
         return missing.get();
     }
 

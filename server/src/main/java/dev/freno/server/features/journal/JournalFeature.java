@@ -85,7 +85,7 @@ final class JournalFeature implements Feature {
 
     @Override
     public void addMetrics(MetricWriter metrics) {
-        metrics.add("freno_audit_missing_lines_total", audit.missing());
+        metrics.add("freno_audit_missing_lines_total", audit.droppedLines());
     }
 
     @Override

@@ -94,7 +94,7 @@ final class LiveSnapshot {
     }
 
     /** Starts the next snapshot version. Fragments that are not set again keep their content. */
-    void begin(long nowMillis) {
+    void beginVersion(long nowMillis) {
         version++;
         atMillis = nowMillis;
         updates.clear();

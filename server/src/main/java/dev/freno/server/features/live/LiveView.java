@@ -201,7 +201,7 @@ final class LiveView {
         sample();
         checks.readCounters();
         long now = node.moments().now().epochMillis();
-        snapshot.begin(now);
+        snapshot.beginVersion(now);
         Rules rules = node.group().rules().activeAt(now);
         // An alert's rule is shown instead of an operator's weaker rule for the same app. The hidden rule is sent too,
         // so that an operator who undoes a change can restore it.

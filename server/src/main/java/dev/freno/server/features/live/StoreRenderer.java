@@ -100,7 +100,7 @@ public final class StoreRenderer {
                                                 : null;
         Cause cause = verdict.allows() ? null : report.cause(decisive);
         String hint = cause == null
-                ? hint(report, now)
+                ? findWarning(report, now)
                 : Advice.of(cause).plainRemedy().replaceFirst("\\.$", "");
         Long since = history.sinceMillis(report.refusal(), now);
         List<HostRow> hosts = report.hosts(metric, now).stream()
@@ -272,7 +272,7 @@ public final class StoreRenderer {
      * Returns a warning for operators about a problem that need not block writes, such as failing host discovery, or
      * null if there is none.
      */
-    static @Nullable String hint(StoreReport report, Moment now) {
+    static @Nullable String findWarning(StoreReport report, Moment now) {
         InventoryState inventory = report.inventory();
         Long confirmed = inventory.confirmedAtNanos();
         if (inventory.isFailing() && confirmed != null && now.nanos() - confirmed > OLD_INVENTORY_NANOS) {

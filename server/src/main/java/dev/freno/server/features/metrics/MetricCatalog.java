@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * {@code /debug/vars} and {@code docs/metrics.md} all follow this catalog.
  *
  * <p>Names that end in {@code _total} are counters, and the others are gauges. In a {@code /debug/vars} key, labels
- * appear in angle brackets, and {@code mysql.<store>} stands for the store's type and name. {@link MetricSamples#vars}
+ * appear in angle brackets, and {@code mysql.<store>} stands for the store's type and name. {@link MetricSamples#debugVars}
  * explains how labels that a key omits are aggregated.
  */
 final class MetricCatalog {

@@ -78,7 +78,7 @@ final class MetricSamples implements MetricWriter {
      * Returns the values under their {@code /debug/vars} keys. If a key omits a label, counters are summed over that
      * label, and gauges take the first value.
      */
-    public SortedMap<String, Number> vars() {
+    public SortedMap<String, Number> debugVars() {
         SortedMap<String, Number> vars = new TreeMap<>();
         samples.forEach((metric, found) -> {
             for (Sample sample : metric.var().isEmpty() ? List.<Sample>of() : found) {

@@ -78,16 +78,18 @@ final class Metrics implements Feature {
     @Override
     public void addRoutes(RouteTable routes) {
         routes.report(
-                "/metrics", OBSERVE, call -> Answer.text(HttpResponseStatus.OK.code(), PROMETHEUS_TEXT, prometheus()));
-        routes.report("/debug/vars", OBSERVE, call -> Answer.json(JsonWriter.of(vars())));
-        routes.report("/debug/metrics", OBSERVE, call -> Answer.json(JsonWriter.of(vars())));
+                "/metrics",
+                OBSERVE,
+                call -> Answer.text(HttpResponseStatus.OK.code(), PROMETHEUS_TEXT, renderPrometheusText()));
+        routes.report("/debug/vars", OBSERVE, call -> Answer.json(JsonWriter.of(debugVars())));
+        routes.report("/debug/metrics", OBSERVE, call -> Answer.json(JsonWriter.of(debugVars())));
     }
 
     /**
      * Returns all metrics in the Prometheus text format. Takes milliseconds, so it must not be called for every
      * request.
      */
-    String prometheus() {
+    String renderPrometheusText() {
         return registry.scrape();
     }
 
@@ -96,10 +98,10 @@ final class Metrics implements Feature {
     }
 
     /** Returns the metrics under their {@code /debug/vars} keys, sorted, without NaN and infinite values. */
-    SortedMap<String, Number> vars() {
+    SortedMap<String, Number> debugVars() {
         Moment now = node.moments().now();
         double uptime = (now.nanos() - start.nanos()) / NANOS_PER_SECOND;
-        SortedMap<String, Number> vars = collectSamples(now).vars();
+        SortedMap<String, Number> vars = collectSamples(now).debugVars();
         counters.checks().addTo(vars);
         probes.addTo(vars, uptime);
         node.group().rules().activeAt(now.epochMillis()).throttles().stream()

@@ -40,19 +40,19 @@ public record PeerHealth(Map<StoreKey, Long> seconds) {
      */
     public static PeerHealth parse(byte[] body) throws FetchException {
         try (JsonParser parser = ForeignJson.parser(body)) {
-            return new PeerHealth(entries(parser));
+            return new PeerHealth(readEntries(parser));
         } catch (IOException broken) {
             throw ForeignJson.refused(broken);
         }
     }
 
-    private static Map<StoreKey, Long> entries(JsonParser parser) throws IOException, FetchException {
+    private static Map<StoreKey, Long> readEntries(JsonParser parser) throws IOException, FetchException {
         if (parser.nextToken() != JsonToken.START_OBJECT) {
             throw new FetchException("the answer is not an object of metrics");
         }
         Map<StoreKey, Long> entries = new HashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
-            StoreKey store = store(parser.currentName());
+            StoreKey store = parseStoreKey(parser.currentName());
             parser.nextToken();
             Double seconds =
                     Fields.value(parser, SECONDS::equals) instanceof Fields entry ? entry.number(SECONDS) : null;
@@ -69,7 +69,7 @@ public record PeerHealth(Map<StoreKey, Long> seconds) {
         return entries;
     }
 
-    private static @Nullable StoreKey store(String name) {
+    private static @Nullable StoreKey parseStoreKey(String name) {
         int slash = name.indexOf('/');
         return slash <= 0 || slash == name.length() - 1
                 ? null

@@ -80,7 +80,7 @@ final class Webhook implements AutoCloseable {
         boolean removes = event instanceof Event.ConfigurationReloaded || event instanceof Event.LeadershipChanged;
         if ((isSubscribedTo(event) || removes) && worker.waiting() < MAX_EVENTS) {
             Moment now = context.moments().now();
-            worker.execute(() -> accept(event, entry, now));
+            worker.execute(() -> handleEvent(event, entry, now));
         }
     }
 
@@ -92,7 +92,7 @@ final class Webhook implements AutoCloseable {
         return settings.topics().contains(topic.name().toLowerCase(Locale.ROOT));
     }
 
-    private void accept(Event event, Entry entry, Moment at) {
+    private void handleEvent(Event event, Entry entry, Moment at) {
         switch (event) {
             case Event.StoreRefuses details -> beginProblem(details.store(), event, entry, at);
             case Event.StoreTakes details -> {
@@ -126,7 +126,7 @@ final class Webhook implements AutoCloseable {
             }
             case Event.MembersChanged details -> {
                 details.removed().forEach(problems::remove);
-                report(event, entry);
+                reportEvent(event, entry);
             }
             case Event.ConfigurationReloaded details -> {
                 // Keep the problems of a changed store and its hosts, which continue without a new event. Only host
@@ -136,7 +136,7 @@ final class Webhook implements AutoCloseable {
                                 || (problem.event instanceof Event.HostSourceFails
                                         && concernsAnyOf(details.changed(), problem)
                                         && at.nanos() - problem.lastSeen.nanos() >= RELOAD_GRACE.toNanos()));
-                report(event, entry);
+                reportEvent(event, entry);
             }
             // Only the leader monitors stores and group members, and a new leader publishes their failures again. Hosts
             // and host discovery are monitored on every node, so their problems are kept.
@@ -146,7 +146,7 @@ final class Webhook implements AutoCloseable {
                                 problem.event instanceof Event.StoreEvent || problem.event instanceof Event.GroupEvent);
             // A store that becomes dormant or wakes up is not worth a notification.
             case Event.StoreDormant _, Event.StoreAwake _ -> {}
-            default -> report(event, entry);
+            default -> reportEvent(event, entry);
         }
     }
 
@@ -165,7 +165,7 @@ final class Webhook implements AutoCloseable {
     private void endProblem(Object problemKey, Event event, Entry entry, boolean wasLong) {
         Problem problem = problems.remove(problemKey);
         if (wasLong || (problem != null && problem.isDue)) {
-            report(event, entry);
+            reportEvent(event, entry);
         }
     }
 
@@ -261,7 +261,7 @@ final class Webhook implements AutoCloseable {
     }
 
     /** Queues an event for the webhook, unless another node is the leader and reports the event itself. */
-    private void report(Event event, Entry entry) {
+    private void reportEvent(Event event, Entry entry) {
         boolean leadsElsewhere = context.leader().get() == LeaderLocation.ELSEWHERE;
         if (isSubscribedTo(event) && (!leadsElsewhere || isLocalEvent(event))) {
             outbox.add(entry, describeOrigin(event) + (leadsElsewhere ? " Reported by " + context.node() + "." : ""));

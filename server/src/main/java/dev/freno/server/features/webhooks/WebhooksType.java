@@ -38,7 +38,7 @@ public final class WebhooksType implements FeatureType {
                         node.name(),
                         node.parts().moments(),
                         Webhooks.DeliveryTiming.USUAL,
-                        () -> leader(node.parts().group()),
+                        () -> locateLeader(node.parts().group()),
                         node.parts().reports()),
                 node.parts()
                         .config()
@@ -46,7 +46,7 @@ public final class WebhooksType implements FeatureType {
                         .webhooks());
     }
 
-    private static LeaderLocation leader(Group group) {
+    private static LeaderLocation locateLeader(Group group) {
         String leader = group.status().leader();
         return group.isLeading()
                 ? LeaderLocation.HERE

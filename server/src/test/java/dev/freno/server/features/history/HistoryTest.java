@@ -99,7 +99,7 @@ class HistoryTest {
         TimeSteps steps = merged.segment().steps();
         ThrottledTimeTally tally = new ThrottledTimeTally(steps.fromMillis(), PastNode.millis("07:25:00"), null);
         tally.add(steps, store);
-        assertThat(tally.held())
+        assertThat(tally.throttledApps())
                 .containsExactly(
                         new ThrottledApp(
                                 "report",

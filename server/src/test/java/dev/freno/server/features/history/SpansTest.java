@@ -27,7 +27,7 @@ class SpansTest {
             within.and(bits(other));
 
             assertThat(bits(one.plus(other))).as("%s + %s", one, other).isEqualTo(plus);
-            assertThat(bits(one.minus(other))).as("%s - %s", one, other).isEqualTo(minus);
+            assertThat(bits(one.subtract(other))).as("%s - %s", one, other).isEqualTo(minus);
             assertThat(bits(one.intersect(other)))
                     .as("%s within %s", one, other)
                     .isEqualTo(within);

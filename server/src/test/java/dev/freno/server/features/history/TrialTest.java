@@ -32,7 +32,7 @@ class TrialTest {
     private static List<ThrottledApp> held(TimeSteps steps, StoreSeries store, @Nullable ThresholdSimulation trial) {
         ThrottledTimeTally tally = new ThrottledTimeTally(steps.fromMillis(), steps.toMillis(), trial);
         tally.add(steps, store);
-        return tally.held();
+        return tally.throttledApps();
     }
 
     private static long millis(List<ThrottledApp> held) {

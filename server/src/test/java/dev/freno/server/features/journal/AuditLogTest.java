@@ -127,7 +127,7 @@ class AuditLogTest {
                         .sum())
                 .isEqualTo(5);
         assertThat(lines.getLast()).contains("once more");
-        assertThat(log.missing()).isEqualTo(5);
+        assertThat(log.droppedLines()).isEqualTo(5);
     }
 
     /** It was lost if the node stopped before it had another line to write. */

@@ -18,7 +18,7 @@ class LiveSnapshotTest {
 
     @BeforeEach
     void begin() {
-        snapshot.begin(1);
+        snapshot.beginVersion(1);
         snapshot.put("Node", "n1", () -> JsonWriter.object().put("Node", "n1"));
         store("main1", 0);
         store("main2", 0);
@@ -50,7 +50,7 @@ class LiveSnapshotTest {
 
     @Test
     void since_hasWhatLooksOtherwise_andAllForNewcomers() {
-        snapshot.begin(2);
+        snapshot.beginVersion(2);
         store("main1", 0);
         store("main2", 1);
 
@@ -66,14 +66,14 @@ class LiveSnapshotTest {
 
     @Test
     void since_whereAStoreIsGone_namesItUntilItIsBack() {
-        snapshot.begin(2);
+        snapshot.beginVersion(2);
         snapshot.stores.retain(Set.of("main1")::contains);
-        snapshot.begin(3);
+        snapshot.beginVersion(3);
         assertThat(told(1)).isEqualTo("{\"Now\":3,\"Gone\":{\"Stores\":[\"main2\"],\"Apps\":[]}");
         assertThat(told(2)).isEqualTo("{\"Now\":3");
         assertThat(told(0)).doesNotContain("Gone", "main2");
 
-        snapshot.begin(4);
+        snapshot.beginVersion(4);
         store("main2", 0);
         assertThat(told(1)).isEqualTo("{\"Now\":4,\"Stores\":[\"main2\"]");
     }
@@ -81,7 +81,7 @@ class LiveSnapshotTest {
     @Test
     void since_longAgo_isEverything() {
         for (int i = 0; i < 700; i++) {
-            snapshot.begin(i);
+            snapshot.beginVersion(i);
             snapshot.stores.retain(Set.of("main1")::contains);
         }
         assertThat(snapshot.changesSince("1-1").isAll()).isTrue();
@@ -93,7 +93,7 @@ class LiveSnapshotTest {
     void add_ofAnEventThatComesLate_putsItInItsPlaceInTime() {
         snapshot.add(event("lost", 900));
         snapshot.add(event("began", 100));
-        snapshot.begin(2);
+        snapshot.beginVersion(2);
         snapshot.add(event("late", 500));
         snapshot.add(event("began", 100));
 

@@ -28,7 +28,7 @@ class StoreHintTest {
                 new StoreKey("mysql", "main"), List.of(new MetricSpec("default", 1, 1_000_000_000)), IgnoreRules.NONE));
         store.hostsChanged(List.of(HOST), NOW);
         store.accept(HOST, 0, reading, NOW);
-        return StoreRenderer.hint(store.report(new InventoryState("HAProxy", 1, 0L, warning, null)), NOW);
+        return StoreRenderer.findWarning(store.report(new InventoryState("HAProxy", 1, 0L, warning, null)), NOW);
     }
 
     @Test

@@ -78,7 +78,7 @@ class StoreLookTest {
     /** It must have nothing that the list of routes does not describe. */
     private static Fields shown(StoreReport report) {
         LiveSnapshot snapshot = new LiveSnapshot(1);
-        snapshot.begin(1);
+        snapshot.beginVersion(1);
         StoreRenderer.put(snapshot, report, "main", List.of(), List.of(), new LoadHistory(1), NOW);
         String answer = snapshot.changesSince(null).json() + ",\"Id\":\"1\"}";
         assertThat(api().surprises("/now", "get", 200, answer)).isEmpty();

@@ -51,7 +51,7 @@ class MetricsGoldenTest {
             node.stores.collect(node.moments.now());
 
             Golden.assertMatches("metrics.txt", metrics(node));
-            Golden.assertMatches("debug-vars.txt", vars(node));
+            Golden.assertMatches("debug-vars.txt", debugVars(node));
         }
     }
 
@@ -65,7 +65,7 @@ class MetricsGoldenTest {
     }
 
     /** One key a line. */
-    private static String vars(TestNode node) throws Exception {
+    private static String debugVars(TestNode node) throws Exception {
         return node.get("/debug/vars")
                 .body()
                 .replaceAll(",\"", ",\n\"")

@@ -14,7 +14,7 @@ class ProbeLatencyTest {
     private final ProbeMeters meters = new ProbeMeters();
     private final ProbeLatency latency = new ProbeLatency(meters, new SimpleMeterRegistry(), "");
 
-    private Map<String, Number> vars() {
+    private Map<String, Number> debugVars() {
         Map<String, Number> vars = new TreeMap<>();
         latency.addTo(vars, 10);
         return vars;
@@ -26,8 +26,8 @@ class ProbeLatencyTest {
 
     @Test
     void vars_beforeAnyProbe_areZeroAndFinite() {
-        assertThat(vars()).containsEntry("probes.latency.min", 0L);
-        assertThat(vars().values()).allMatch(number -> Double.isFinite(number.doubleValue()));
+        assertThat(debugVars()).containsEntry("probes.latency.min", 0L);
+        assertThat(debugVars().values()).allMatch(number -> Double.isFinite(number.doubleValue()));
     }
 
     @Test
@@ -37,7 +37,7 @@ class ProbeLatencyTest {
         }
         meters.failed(FailureKind.CONNECT);
 
-        Map<String, Number> vars = vars();
+        Map<String, Number> vars = debugVars();
         assertThat(vars)
                 .containsEntry("probes.latency.count", 100L)
                 .containsEntry("probes.latency.min", 1_000_000L)
@@ -62,8 +62,8 @@ class ProbeLatencyTest {
             probe(100);
         }
 
-        assertThat(value(vars(), "probes.latency.one-minute")).isEqualTo(20, within(1e-9));
-        assertThat(value(vars(), "probes.latency.fifteen-minute")).isEqualTo(20, within(1e-9));
+        assertThat(value(debugVars(), "probes.latency.one-minute")).isEqualTo(20, within(1e-9));
+        assertThat(value(debugVars(), "probes.latency.fifteen-minute")).isEqualTo(20, within(1e-9));
     }
 
     @Test
@@ -73,8 +73,8 @@ class ProbeLatencyTest {
             probe(0);
         }
 
-        assertThat(value(vars(), "probes.latency.one-minute")).isEqualTo(20 / Math.E, within(1e-9));
-        assertThat(value(vars(), "probes.latency.five-minute")).isBetween(16.0, 17.0);
-        assertThat(value(vars(), "probes.latency.fifteen-minute")).isBetween(18.0, 19.0);
+        assertThat(value(debugVars(), "probes.latency.one-minute")).isEqualTo(20 / Math.E, within(1e-9));
+        assertThat(value(debugVars(), "probes.latency.five-minute")).isBetween(16.0, 17.0);
+        assertThat(value(debugVars(), "probes.latency.fifteen-minute")).isBetween(18.0, 19.0);
     }
 }

@@ -35,7 +35,13 @@ import picocli.CommandLine.TypeConversionException;
         description = "Lets bulk jobs write to a database only while its replicas keep up.",
         synopsisHeading = "Usage: ",
         customSynopsis = "freno COMMAND [OPTIONS]",
-        optionListHeading = "%nFlags that the original freno has, too, for 'freno --http' instead of 'freno serve':%n",
+        footer = {
+            "%n'freno COMMAND --help' lists the options of a command.",
+            "%nExample: delete old rows in chunks, and wait whenever a replica falls behind.",
+            "  freno change --database mysql://me@db1/shop \\",
+            "    \"DELETE FROM orders WHERE created < '2020-01-01'\"",
+            "%nManual: every node serves it at /docs, such as http://localhost:9777/docs"
+        },
         sortOptions = false)
 public final class Freno extends FrenoCommand {
     private static final String HELP = "help";
@@ -155,16 +161,14 @@ public final class Freno extends FrenoCommand {
                 .usageMessage();
     }
 
-    /** The help begins with the commands, and ends with the flags that few need. */
+    /** Groups the commands by topic in the help, and omits the flags, which {@code freno serve --help} lists. */
     private static void showTopics(CommandLine line) {
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Topic::help);
         List<String> sections = new ArrayList<>(line.getHelpSectionKeys());
-        List<String> flags =
-                List.of(UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING, UsageMessageSpec.SECTION_KEY_OPTION_LIST);
-        sections.removeAll(flags);
+        sections.remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
         sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-        sections.addAll(sections.indexOf(UsageMessageSpec.SECTION_KEY_COMMAND_LIST) + 1, flags);
-        line.setHelpSectionKeys(sections);
+        // CommandLine.setHelpSectionKeys would remove the options from the help of all subcommands, too.
+        line.getCommandSpec().usageMessage().sectionKeys(sections);
     }
 
     /** Says what is wrong and how the command is called; its help would hide that. */

@@ -27,6 +27,10 @@ import picocli.CommandLine.ParameterException;
             "With --database, the node needs no file: it finds the replicas, listens on 127.0.0.1:9777,"
                     + " and keeps its rules in memory."
         },
+        footer = {
+            "%nThe flags that are listed with one dash, too, are those of the original freno.",
+            "Its command line also works: 'freno --http FLAGS' runs 'freno serve FLAGS'."
+        },
         sortOptions = false)
 final class ServeCommand extends FrenoCommand {
     private static final int DATABASE_PORT = 9777;

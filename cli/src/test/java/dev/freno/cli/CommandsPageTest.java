@@ -76,6 +76,6 @@ class CommandsPageTest {
     @Test
     void listOfCommands_fitsIntoATerminal() {
         String help = Freno.commandLine().getUsageMessage(CommandLine.Help.Ansi.OFF);
-        assertThat(help.substring(0, help.indexOf("\n      -http")).lines()).allMatch(line -> line.length() <= 80);
+        assertThat(help.lines()).allMatch(line -> line.length() <= 80);
     }
 }

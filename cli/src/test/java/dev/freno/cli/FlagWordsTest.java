@@ -66,12 +66,29 @@ class FlagWordsTest {
     void help_askedForInAnyWay_isOnStdout() {
         for (String word : List.of("-help", "--help", "-h", "help")) {
             assertThat(run(word)).as(word).isZero();
-            assertThat(out.toString()).as(word).contains("Usage: freno COMMAND", "-http-port", "--quiet  ", "demo");
+            assertThat(out.toString()).as(word).contains("Usage: freno COMMAND", "demo");
             out.getBuffer().setLength(0);
         }
         assertThat(run("help", "serve")).isZero();
         assertThat(out.toString()).contains("-raft-datadir");
         assertThat(err.toString()).isEmpty();
+    }
+
+    @Test
+    void help_ofFreno_endsWithAnExampleAndTheManual() {
+        assertThat(run("--help")).isZero();
+
+        assertThat(out.toString())
+                .containsSubsequence("import-rules", "Example:", "freno change --database", "Manual:")
+                .doesNotContain("-raft-bind", "-http-port");
+        assertThat(out.toString().strip()).endsWith("http://localhost:9777/docs");
+    }
+
+    @Test
+    void help_ofServe_listsTheFlagsOfTheOriginal() {
+        assertThat(run("serve", "--help")).isZero();
+
+        assertThat(out.toString()).contains("-raft-bind, --raft-bind", "-http-port", "--quiet  ", "freno --http FLAGS");
     }
 
     /** One had none, and sent its users there. */

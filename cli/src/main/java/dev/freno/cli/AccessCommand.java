@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** Changes and shows the file that says who may do what. */
+/** {@code freno access}: edits and lists the users and tokens in the file that {@code AccessFile} names. */
 @Command(
         description = "Manage logins: people with passwords, programs with tokens.",
         synopsisSubcommandLabel = "COMMAND")
@@ -43,8 +43,8 @@ final class AccessCommand extends CommandGroup {
 
     private static final String NAME = "Name of your choice.";
 
-    /** Reads levels as a configuration has them. */
-    static final class Level implements ITypeConverter<AccessLevel> {
+    /** Parses {@code --level}, which takes the same access level names as a configuration file. */
+    static final class AccessLevelConverter implements ITypeConverter<AccessLevel> {
         @Override
         public AccessLevel convert(String text) {
             try {
@@ -55,8 +55,10 @@ final class AccessCommand extends CommandGroup {
         }
     }
 
-    /** Which file is meant: by its name, or by the configuration that names it. */
-    static final class FileFlags {
+    /**
+     * The flags that select the access file: {@code --file}, or the configuration whose {@code AccessFile} names it.
+     */
+    static final class AccessFileFlags {
         @Option(
                 names = "--file",
                 paramLabel = "FILE",
@@ -69,7 +71,9 @@ final class AccessCommand extends CommandGroup {
                 description = "Configuration file of the node (default: those that serve reads).")
         private @Nullable Path config;
 
-        /** The configuration, or the named file as if it were one. */
+        /**
+         * Returns the node's configuration files, or the access file of {@code --file} to be read as a configuration.
+         */
         private ConfigSources sources() {
             return Configurations.sources(file == null ? config : file);
         }
@@ -87,7 +91,7 @@ final class AccessCommand extends CommandGroup {
                     + beside.toAbsolutePath().resolveSibling("freno.access.json") + "\",\nor name a file by --file.");
         }
 
-        /** All logins of the file, and of the node's configuration if that names the file. */
+        /** Returns the logins in the access file, plus those in the node's configuration if it refers to that file. */
         private AccessSettings logins() throws IOException {
             ConfigSources node = Configurations.sources(config);
             Path named = ConfigLoader.accessFile(node, Configurations.variables());
@@ -100,20 +104,20 @@ final class AccessCommand extends CommandGroup {
         }
     }
 
-    /** A change of the file; what is different then, for a person. */
-    private interface Change {
+    /** An edit of the access file, which returns a sentence that describes the result to the user. */
+    private interface AccessFileEdit {
         String of(AccessFile file) throws IOException;
     }
 
-    /** A node does not start if a name is both a user and a token. */
-    private static void requireNo(String kind, Map<String, ?> known, String name) throws IOException {
-        if (known.containsKey(name)) {
+    /** Rejects a name that another kind of login uses: a node does not start if a name is both a user and a token. */
+    private static void requireUnusedName(String kind, Map<String, ?> logins, String name) throws IOException {
+        if (logins.containsKey(name)) {
             throw new IOException("there is a " + kind + " called '" + name
                     + "': nothing has changed. Use another name, or" + " first remove the " + kind);
         }
     }
 
-    private int change(String name, FileFlags flags, Change change) throws InterruptedException {
+    private int editAccessFile(String name, AccessFileFlags flags, AccessFileEdit change) throws InterruptedException {
         if (!name.matches("[^:\\p{Cc}\\p{Zl}\\p{Zp}]{1,128}") || name.isBlank()) {
             CommandLine called = spec.commandLine()
                     .getParseResult()
@@ -136,7 +140,7 @@ final class AccessCommand extends CommandGroup {
                 }
                 return FINE;
             } catch (FileSystemException e) {
-                // Its message is a path and nothing else.
+                // The message of a FileSystemException can be a bare path, so include the exception's type.
                 throw new IOException("the file with users and tokens cannot be changed: " + e, e);
             } catch (IllegalArgumentException e) {
                 throw new IOException(e.getMessage(), e);
@@ -144,8 +148,11 @@ final class AccessCommand extends CommandGroup {
         });
     }
 
-    /** Only root can do so, and must know for whom; others are told how. */
-    private static String letNodeRead(Path path, FileFlags flags) {
+    /**
+     * Makes a new access file readable for the node's Unix group, if root runs the command and the node's user is
+     * known. Returns a message with the result, or with the shell commands that root must run.
+     */
+    private static String letNodeRead(Path path, AccessFileFlags flags) {
         String only = "Only " + System.getProperty("user.name") + " can read it. ";
         ConfigSources sources = Configurations.sources(flags.config);
         ServiceUser node = ServiceUser.of(
@@ -171,16 +178,16 @@ final class AccessCommand extends CommandGroup {
             @Option(
                             names = "--level",
                             paramLabel = "LEVEL",
-                            converter = Level.class,
+                            converter = AccessLevelConverter.class,
                             defaultValue = "operate",
                             description = LEVELS)
                     AccessLevel level,
-            @Mixin FileFlags flags,
-            @Mixin HelpFlag asked)
+            @Mixin AccessFileFlags flags,
+            @Mixin HelpFlag helpFlag)
             throws InterruptedException {
-        return change(name, flags, file -> {
-            requireNo("token", flags.logins().tokens(), name);
-            char[] password = password(name);
+        return editAccessFile(name, flags, file -> {
+            requireUnusedName("token", flags.logins().tokens(), name);
+            char[] password = readPassword(name);
             if (password.length == 0) {
                 throw new IOException("the password is empty: nothing has changed");
             }
@@ -189,9 +196,12 @@ final class AccessCommand extends CommandGroup {
         });
     }
 
-    /** Without a terminal there is no console: JDK 25 has gone back to that. */
+    /**
+     * Prompts twice for a password on a terminal, or else reads the first line of standard input. In JDK 25,
+     * {@code System.console()} is null without a terminal.
+     */
     @SuppressWarnings("SystemConsoleNull")
-    private static char[] password(String name) throws IOException {
+    private static char[] readPassword(String name) throws IOException {
         Console console = System.console();
         if (console == null || !console.isTerminal()) {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -226,7 +236,7 @@ final class AccessCommand extends CommandGroup {
             @Option(
                             names = "--level",
                             paramLabel = "LEVEL",
-                            converter = Level.class,
+                            converter = AccessLevelConverter.class,
                             defaultValue = "ask",
                             description = LEVELS)
                     AccessLevel level,
@@ -235,16 +245,16 @@ final class AccessCommand extends CommandGroup {
                             paramLabel = "APP",
                             description = "Only for this app and its parts; repeat it for several.")
                     @Nullable List<String> only,
-            @Mixin FileFlags flags,
-            @Mixin HelpFlag asked)
+            @Mixin AccessFileFlags flags,
+            @Mixin HelpFlag helpFlag)
             throws InterruptedException {
         List<String> apps = only == null ? List.of() : only;
         if (apps.stream().anyMatch(String::isBlank)) {
             return failed(MISUSED, "--app is empty: nothing has changed");
         }
         String token = Credentials.newToken(new SecureRandom());
-        int outcome = change(name, flags, file -> {
-            requireNo("user", flags.logins().users(), name);
+        int outcome = editAccessFile(name, flags, file -> {
+            requireUnusedName("user", flags.logins().users(), name);
             file.putToken(name, Credentials.hashToken(token), level, apps);
             return name + " may " + level.text() + (apps.isEmpty() ? "" : " for " + String.join(", ", apps)) + ".";
         });
@@ -258,10 +268,10 @@ final class AccessCommand extends CommandGroup {
     @Command(description = "Remove a user, a token or a client certificate.")
     int remove(
             @Parameters(paramLabel = "NAME", description = "Name, as it was added.") String name,
-            @Mixin FileFlags flags,
-            @Mixin HelpFlag asked)
+            @Mixin AccessFileFlags flags,
+            @Mixin HelpFlag helpFlag)
             throws InterruptedException {
-        int outcome = change(name, flags, file -> {
+        int outcome = editAccessFile(name, flags, file -> {
             if (!file.remove(name)) {
                 throw new IOException("there is no '" + name + "' in that file");
             }
@@ -283,7 +293,7 @@ final class AccessCommand extends CommandGroup {
     }
 
     @Command(description = "List all logins and what each may do.")
-    int list(@Mixin FileFlags flags, @Mixin HelpFlag asked) {
+    int list(@Mixin AccessFileFlags flags, @Mixin HelpFlag helpFlag) {
         NodeConfig config = Configurations.config(Configurations.load(flags.sources(), Overrides.NONE), err());
         if (config == null) {
             return FAILED;
@@ -291,19 +301,19 @@ final class AccessCommand extends CommandGroup {
         AccessSettings access = config.access();
         Table table = new Table("NAME", "LOGS IN BY", "MAY", "FOR");
         if (flags.file == null) {
-            table.add(row("everybody", "-", access.anonymous(), List.of()));
+            table.add(loginRow("everybody", "-", access.anonymous(), List.of()));
         }
         List<String[]> rows = new ArrayList<>();
-        access.users().forEach((name, user) -> rows.add(row(name, "password", user.level(), List.of())));
-        access.tokens().forEach((name, token) -> rows.add(row(name, "token", token.level(), token.apps())));
-        access.certificates().forEach((name, level) -> rows.add(row(name, "certificate", level, List.of())));
+        access.users().forEach((name, user) -> rows.add(loginRow(name, "password", user.level(), List.of())));
+        access.tokens().forEach((name, token) -> rows.add(loginRow(name, "token", token.level(), token.apps())));
+        access.certificates().forEach((name, level) -> rows.add(loginRow(name, "certificate", level, List.of())));
         rows.sort(Comparator.comparing(row -> row[0]));
         rows.forEach(table::add);
         table.print(out());
         return FINE;
     }
 
-    private static String[] row(String name, String login, AccessLevel level, Collection<String> apps) {
+    private static String[] loginRow(String name, String login, AccessLevel level, Collection<String> apps) {
         String may = level == AccessLevel.OPEN ? "nothing" : level.text();
         return new String[] {name, login, may, String.join(", ", new TreeSet<>(apps))};
     }

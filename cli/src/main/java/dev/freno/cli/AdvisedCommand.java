@@ -7,20 +7,27 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Writes a command line of {@code freno change} that does other work on the same database, ready to paste into a shell. */
+/**
+ * Builds a {@code freno change} command line that runs a suggested statement on the same database, quoted for a shell.
+ */
 final class AdvisedCommand {
-    /** The options that describe the work itself. All others, such as the login and the replicas, still apply. */
-    private static final Set<String> WORK =
+    /**
+     * The options that define which rows a job changes. All others, such as the login, are copied to the suggested
+     * command.
+     */
+    private static final Set<String> JOB_OPTIONS =
             Set.of("--delete-from", "--move-to", "--update", "--set", "--where", "--table", "--file", "--name");
 
     private AdvisedCommand() {}
 
-    /** Returns the command that was typed, with these arguments in place of its work. */
+    /**
+     * Returns the command line that the user typed, with the job's statement or table options replaced by {@code work}.
+     */
     static String of(ParseResult typed, List<String> work) {
         List<String> words = new ArrayList<>();
         for (OptionSpec option : typed.matchedOptionsSet()) {
             String name = option.longestName();
-            if (WORK.contains(name)) {
+            if (JOB_OPTIONS.contains(name)) {
                 continue;
             }
             if (option.type() == boolean.class) {
@@ -34,10 +41,10 @@ final class AdvisedCommand {
         }
         words.addAll(work);
         return Freno.name() + " change "
-                + words.stream().map(AdvisedCommand::quote).collect(Collectors.joining(" "));
+                + words.stream().map(AdvisedCommand::quoteForShell).collect(Collectors.joining(" "));
     }
 
-    private static String quote(String word) {
+    private static String quoteForShell(String word) {
         if (word.matches("[\\w@%+=:,./-]+")) {
             return word;
         }

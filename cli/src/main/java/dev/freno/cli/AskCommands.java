@@ -17,7 +17,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The commands that ask a node once, and change nothing. */
+/**
+ * The read-only commands that query a node and print the result, such as {@code freno check} and {@code freno status}.
+ */
 final class AskCommands {
     private AskCommands() {}
 
@@ -35,18 +37,18 @@ final class AskCommands {
         private JobFlags job = new JobFlags();
 
         @Override
-        Target target() {
+        NodeRequest target() {
             return job.target("/check");
         }
 
         @Override
-        boolean isTold(NodeAnswer answer) {
+        boolean hasPrintableResult(NodeAnswer answer) {
             return answer.fields().has("Reason");
         }
 
         @Override
         void show(Fields answer, PrintWriter out) {
-            out.println(job.sentence(answer));
+            out.println(job.describeAnswer(answer));
         }
     }
 
@@ -64,7 +66,7 @@ final class AskCommands {
         private JobFlags job = new JobFlags();
 
         @Override
-        Target target() {
+        NodeRequest target() {
             return job.target("/explain");
         }
 
@@ -93,21 +95,21 @@ final class AskCommands {
         private boolean hosts;
 
         @Override
-        Target target() {
-            return new Target("/now");
+        NodeRequest target() {
+            return new NodeRequest("/now");
         }
 
         @Override
         void show(Fields answer, PrintWriter out) {
-            Situation now = new Situation();
-            now.take(answer);
+            NodeStatus now = new NodeStatus();
+            now.applyMessage(answer);
             out.println(now.headline() + ".");
-            String notInForce = InForce.line(now.configuration());
+            String notInForce = ReloadMessages.summaryLine(now.configuration());
             if (!notInForce.isEmpty()) {
                 out.println(notInForce + ".");
             }
             answer.texts("Warnings").forEach(warning -> out.println(warning + "."));
-            // What somebody has forgotten to end explains more than the stores do.
+            // Print the rules before the stores: a forgotten throttle is often the reason why a job waits.
             List<String> rules = now.rules();
             rules.stream().limit(MOST_RULES).forEach(rule -> out.println(rule + "."));
             if (rules.size() > MOST_RULES) {
@@ -117,10 +119,10 @@ final class AskCommands {
                 return;
             }
             Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "OF", "WAITING", "BECAUSE OF");
-            for (Situation.Store store : now.stores()) {
+            for (NodeStatus.Store store : now.stores()) {
                 table.add(
                         store.name(),
-                        now.writes(store),
+                        now.describeWrites(store),
                         store.load(),
                         store.value(),
                         store.threshold(),
@@ -129,8 +131,8 @@ final class AskCommands {
             }
             out.println();
             table.print(out);
-            for (Situation.Store store : now.stores()) {
-                String hint = store.told().text("Hint");
+            for (NodeStatus.Store store : now.stores()) {
+                String hint = store.fields().text("Hint");
                 if (!hint.isEmpty()) {
                     out.println(store.name() + ": " + hint + ".");
                 }
@@ -141,16 +143,19 @@ final class AskCommands {
             }
         }
 
-        /** Why the past of a node is missing that was down: then it allowed nobody anything. */
+        /** The reason reported for a node that was down. Such a node allowed no writes, so the gap needs no warning. */
         private static final String WITHOUT_RECORD = "has no record of that time";
 
-        /** Who was held in the last hour. An older node does not know. */
+        /**
+         * Prints the apps that had to wait in the last hour. Prints nothing for an old node without
+         * {@code /history/apps}.
+         */
         @Override
         void showMore(NodeClient node, PrintWriter out) {
             Fields past;
             try {
                 past = node.get("/history/apps?from=-1h").fields();
-            } catch (NoAnswerException older) {
+            } catch (NoAnswerException unsupported) {
                 return;
             }
             List<Fields> held = past.all("Held");
@@ -162,7 +167,7 @@ final class AskCommands {
                 String store = app.text("Store");
                 table.add(
                         app.text("App"),
-                        JobFlags.shown(store),
+                        JobFlags.displayName(store),
                         Words.percent(app.number("HeldMillis", 0) / HOUR_MILLIS),
                         Words.span((long) app.number("HeldMillis", 0)),
                         Words.span((long) app.number("LongestMillis", 0)),
@@ -173,26 +178,28 @@ final class AskCommands {
             if (held.size() > MOST_HELD) {
                 out.println("and " + (held.size() - MOST_HELD) + " more");
             }
-            // An app counts as held until it is known to have been allowed, which a leader that is down may have done.
+            // An app counts as waiting until a check is recorded as allowed, and an unreachable node may hold that
+            // record.
             past.all("Missing").stream()
-                    .filter(silent -> !silent.text("Why").equals(WITHOUT_RECORD))
-                    .map(silent -> silent.text("Node") + " " + silent.text("Why"))
+                    .filter(missingNode -> !missingNode.text("Why").equals(WITHOUT_RECORD))
+                    .map(missingNode -> missingNode.text("Node") + " " + missingNode.text("Why"))
                     .distinct()
-                    .forEach(silent -> err().println("warning: " + silent + ": apps may have been held for less"));
+                    .forEach(missingNode ->
+                            err().println("warning: " + missingNode + ": apps may have been held for less"));
         }
 
-        private static void printHosts(List<Situation.Store> stores, PrintWriter out) {
+        private static void printHosts(List<NodeStatus.Store> stores, PrintWriter out) {
             Table table = new Table("STORE", "HOST", "VALUE", "COUNTS", "NOTE");
-            for (Situation.Store store : stores) {
-                String unit = store.told().text("Unit");
-                store.told().all("Hosts").forEach(host -> add(table, store, host, unit));
-                // Slots and what else follows a primary have metrics of their own.
-                store.told().all("Followers").forEach(host -> add(table, store, host, host.text("Unit")));
+            for (NodeStatus.Store store : stores) {
+                String unit = store.fields().text("Unit");
+                store.fields().all("Hosts").forEach(host -> addHostRow(table, store, host, unit));
+                // Replication slots and other consumers of the primary have their own metrics, and so their own units.
+                store.fields().all("Followers").forEach(host -> addHostRow(table, store, host, host.text("Unit")));
             }
             table.print(out);
         }
 
-        private static void add(Table table, Situation.Store store, Fields host, String unit) {
+        private static void addHostRow(Table table, NodeStatus.Store store, Fields host, String unit) {
             String failure = host.text("Failure");
             String why = host.text("Why").toLowerCase(Locale.ROOT).replace('_', ' ');
             table.add(
@@ -228,8 +235,8 @@ final class AskCommands {
         private int limit = 200;
 
         @Override
-        Target target() {
-            return new Target("/events")
+        NodeRequest target() {
+            return new NodeRequest("/events")
                     .with("from", "-" + since.toSeconds() + "s")
                     .with("limit", limit)
                     .with("app", app)
@@ -239,7 +246,7 @@ final class AskCommands {
         @Override
         void show(Fields answer, PrintWriter out) {
             List<Fields> events = answer.all("Events").reversed();
-            events.forEach(event -> out.println(Situation.line(event)));
+            events.forEach(event -> out.println(NodeStatus.formatEvent(event)));
             if (events.isEmpty()) {
                 out.println("Nothing happened within " + Words.span(since.toMillis()) + ".");
             }
@@ -259,39 +266,42 @@ final class AskCommands {
         private @Nullable Duration since;
 
         @Override
-        Target target() {
-            return new Target("/recent-apps" + (since == null ? "" : "/" + Math.max(1, since.toMinutes())));
+        NodeRequest target() {
+            return new NodeRequest("/recent-apps" + (since == null ? "" : "/" + Math.max(1, since.toMinutes())));
         }
 
         @Override
         void show(Fields answer, PrintWriter out) {
             List<String> names = new ArrayList<>(answer.keySet());
-            names.sort(Comparator.comparingLong(name -> -seconds(answer, name)));
+            names.sort(Comparator.comparingLong(name -> -lastCheckSeconds(answer, name)));
             Table table = new Table("APP", "FROM", "LAST ASKED");
             for (String name : names) {
                 int slash = name.lastIndexOf('/');
-                String time = Words.time(seconds(answer, name) * 1_000);
+                String time = Words.time(lastCheckSeconds(answer, name) * 1_000);
                 table.add(name.substring(0, slash), name.substring(slash + 1), time);
             }
             table.print(out, "No app is known to have asked.");
         }
 
-        /** The answer itself has only apps, as that of the original. */
+        /**
+         * Warns about unreachable nodes. {@code /recent-apps} keeps the original freno's format, which cannot list
+         * them.
+         */
         @Override
         void showMore(NodeClient node, PrintWriter out) {
-            List<Fields> silent;
+            List<Fields> missingNode;
             try {
-                silent = node.get("/events?from=-1s&limit=1").fields().all("Missing");
-            } catch (NoAnswerException without) {
+                missingNode = node.get("/events?from=-1s&limit=1").fields().all("Missing");
+            } catch (NoAnswerException unsupported) {
                 return;
             }
-            for (Fields other : silent) {
+            for (Fields other : missingNode) {
                 err().println("warning: " + other.text("Node") + " " + other.text("Why")
                         + ": checks that only it has answered are missing");
             }
         }
 
-        private static long seconds(Fields answer, String name) {
+        private static long lastCheckSeconds(Fields answer, String name) {
             return (long) answer.fields(name).number("CheckedAtEpoch", 0);
         }
     }
@@ -303,8 +313,8 @@ final class AskCommands {
         private static final String PERMANENT = "0001-";
 
         @Override
-        Target target() {
-            return new Target("/rules");
+        NodeRequest target() {
+            return new NodeRequest("/rules");
         }
 
         @Override
@@ -313,37 +323,44 @@ final class AskCommands {
             for (Fields rule : answer.all("Throttles")) {
                 Double ratio = rule.number("Ratio");
                 String refused = ratio == null ? "" : Words.percent(ratio);
-                apps.add(rule.text("App"), store(rule), refused, until(rule), by(rule), rule.text("Reason"));
+                apps.add(
+                        rule.text("App"),
+                        storeOf(rule),
+                        refused,
+                        formatExpiry(rule),
+                        authorOf(rule),
+                        rule.text("Reason"));
             }
             apps.print(out, "No app is throttled.");
             out.println();
             Table hosts = new Table("SKIPPED HOST", "UNTIL", "BY", "REASON");
             answer.all("SkippedHosts")
-                    .forEach(rule -> hosts.add(rule.text("Host"), until(rule), by(rule), rule.text("Reason")));
+                    .forEach(rule ->
+                            hosts.add(rule.text("Host"), formatExpiry(rule), authorOf(rule), rule.text("Reason")));
             hosts.print(out, "No host is skipped.");
             out.println();
             Table exempt = new Table("EXEMPT APP", "STORE", "UNTIL", "BY", "REASON");
             answer.all("Exemptions")
-                    .forEach(rule ->
-                            exempt.add(rule.text("App"), store(rule), until(rule), by(rule), rule.text("Reason")));
+                    .forEach(rule -> exempt.add(
+                            rule.text("App"), storeOf(rule), formatExpiry(rule), authorOf(rule), rule.text("Reason")));
             exempt.print(out, "No app is exempt.");
         }
 
-        private static String until(Fields rule) {
+        private static String formatExpiry(Fields rule) {
             String end = rule.text("ExpireAt");
             return end.isEmpty() || end.startsWith(PERMANENT) ? "no end" : Words.time(Words.millis(end));
         }
 
-        private static String by(Fields rule) {
+        private static String authorOf(Fields rule) {
             return rule.text(rule.has("By") ? "By" : "From");
         }
 
-        private static String store(Fields rule) {
+        private static String storeOf(Fields rule) {
             return rule.has("Store") ? rule.text("Store") : "all";
         }
     }
 
-    /** For machines that have nothing else to ask over HTTP with, such as containers. */
+    /** {@code freno health}: a liveness probe for machines without curl or another HTTP client, such as containers. */
     @Command(
             description = {"Test whether a node answers.", "It need not lead, and its group need not have a leader."},
             exitCodeList = {"0:it answers", "1:it answers with an error", "2:wrong arguments", "3:it does not answer"})
@@ -358,9 +375,9 @@ final class AskCommands {
             try {
                 Fields group = node.get("/group").fields();
                 group.texts("Warnings").forEach(warning -> out().println(warning + "."));
-                notInForce = InForce.line(group.fields("Configuration"));
-            } catch (NoAnswerException older) {
-                // It does answer, though it does not know this question.
+                notInForce = ReloadMessages.summaryLine(group.fields("Configuration"));
+            } catch (NoAnswerException unsupported) {
+                // An old node has no /group route. The node is still healthy, because /lb-check succeeded.
             }
             if (!notInForce.isEmpty()) {
                 out().println(notInForce + ".");

@@ -195,7 +195,7 @@ final class ChangeCommand extends FrenoCommand {
         try {
             url = ReplicaFlag.addAccounts(database.url(), replicas);
             ReplicaFlag.passwordWarning(replicas, url.kind()).ifPresent(this::tell);
-            change = change(url);
+            change = buildChange(url);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
         }
@@ -204,7 +204,7 @@ final class ChangeCommand extends FrenoCommand {
             ChangeRun run = new ChangeRun(
                     change,
                     url,
-                    age(),
+                    processUptime(),
                     dryRun,
                     new ChangeRun.Output(
                             terminal,
@@ -228,7 +228,10 @@ final class ChangeCommand extends FrenoCommand {
                 : Terminal.standard(quiet, System.getenv());
     }
 
-    /** Returns whether a signal has arrived. A second signal ends the process, in case the database does not answer. */
+    /**
+     * Stops the job on SIGINT or SIGTERM, and returns a flag that the signal sets. A second signal exits the process,
+     * in case the database hangs.
+     */
     private static AtomicBoolean stopOnSignals(ChangeRun run) {
         AtomicBoolean isInterrupted = new AtomicBoolean();
         for (String signal : List.of("INT", "TERM")) {
@@ -242,9 +245,9 @@ final class ChangeCommand extends FrenoCommand {
         return isInterrupted;
     }
 
-    private Change change(DatabaseUrl url) {
+    private Change buildChange(DatabaseUrl url) {
         DatabaseUrl.Kind kind = url.kind();
-        Task task = task();
+        Task task = buildTask();
         if (kind == DatabaseUrl.Kind.MYSQL && maxLag.compareTo(LEAST_LAG) < 0) {
             throw new IllegalArgumentException(
                     "--max-lag: on MySQL and MariaDB, freno cannot measure less than " + LEAST_LAG.toMillis() + "ms");
@@ -282,11 +285,11 @@ final class ChangeCommand extends FrenoCommand {
                 task,
                 name == null ? "" : name,
                 guard,
-                new Change.Pace(chunkTime, lockTimeout, limit(), gentle, childrenFirst),
+                new Change.Pace(chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst),
                 atMost);
     }
 
-    private Task task() {
+    private Task buildTask() {
         if (deleteFrom == null && update == null) {
             if (statements.isEmpty() && file == null) {
                 throw new IllegalArgumentException(
@@ -296,7 +299,7 @@ final class ChangeCommand extends FrenoCommand {
                 throw new IllegalArgumentException(
                         "--where, --set and --move-to are only for --delete-from and --update");
             }
-            return new Task.Statements(table, script());
+            return new Task.Statements(table, readScript());
         }
         String changed = deleteFrom == null ? update : deleteFrom;
         if (!statements.isEmpty() || file != null || table != null || (deleteFrom != null && update != null)) {
@@ -322,7 +325,7 @@ final class ChangeCommand extends FrenoCommand {
         return new Task.Update(String.valueOf(update), set, where);
     }
 
-    private List<String> script() {
+    private List<String> readScript() {
         boolean readsInput = statements.contains(ScriptFile.STANDARD_INPUT);
         if ((file != null && !statements.isEmpty()) || (readsInput && statements.size() > 1)) {
             throw new IllegalArgumentException("give either one script, with --file or -, or statements as arguments");
@@ -338,12 +341,15 @@ final class ChangeCommand extends FrenoCommand {
         return statements;
     }
 
-    /** How long ago the command was typed. The start of a process is only known to the second. */
-    private static Duration age() {
+    /**
+     * Returns the time since the command was started, from the JVM's uptime. The process start time has only whole
+     * seconds.
+     */
+    private static Duration processUptime() {
         return Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime());
     }
 
-    private @Nullable Duration limit() {
+    private @Nullable Duration runTimeLimit() {
         if (until == null) {
             return runTime;
         }

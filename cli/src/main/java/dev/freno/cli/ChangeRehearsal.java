@@ -29,7 +29,7 @@ final class ChangeRehearsal {
                "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["%1$s"]}}}}}
             """.formatted(NO_SERVER);
 
-    /** One class from each jar of which a job needs more after its login. */
+    /** One class from each jar from which a job loads further classes after logging in to the database. */
     private static final List<String> JARS = List.of(
             "dev/freno/cli/Freno.class",
             "dev/freno/client/Freno.class",
@@ -65,7 +65,7 @@ final class ChangeRehearsal {
         System.exit(0);
     }
 
-    /** Loads classes from the jar that contains this file, without initializing them. */
+    /** Loads the classes that a job needs from the jar that contains {@code member}, without initializing them. */
     private static void loadClassesBeside(String member) throws IOException {
         ClassLoader loader = ClassLoader.getSystemClassLoader();
         URL location = Objects.requireNonNull(loader.getResource(member), member);
@@ -77,7 +77,7 @@ final class ChangeRehearsal {
                 try {
                     Class.forName(entry.getName().replaceFirst("\\.class$", "").replace('/', '.'), false, loader);
                 } catch (ClassNotFoundException | LinkageError needsOptionalLibrary) {
-                    // A job does not load this class either.
+                    // This class needs an optional library that is not installed, so a real job cannot load it either.
                 }
             }
         }

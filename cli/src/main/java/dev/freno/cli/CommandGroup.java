@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import picocli.CommandLine.ParameterException;
 
-/** A command whose methods are commands. Each does its work within {@link #call(Work)}. */
+/** A command such as {@code freno config} that only groups subcommands, which are its annotated methods. */
 abstract class CommandGroup extends FrenoCommand {
     @Override
     final int run() {

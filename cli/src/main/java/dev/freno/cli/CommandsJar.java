@@ -25,40 +25,40 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Makes one jar of all that commands need that ask a node, so that they start fast. A JVM searches each jar of its class path for
- * classes that picocli only looks for; and it archives no class whose format is as old as that of picocli's, so that these are brought
- * up to date.
+ * Merges the classes that client commands such as {@code freno check} need into one jar, for a faster start. The JVM
+ * searches every jar on the class path for the optional classes that picocli probes for. Picocli's class files are also
+ * upgraded, because the JVM's class archive excludes their old format.
  */
 final class CommandsJar {
     private static final List<String> NEEDED =
             List.of("freno.jar", "freno-core", "freno-server", "picocli", "jackson-core", "slf4j-api");
 
-    /** The same classes make the same bytes. */
-    private static final LocalDateTime TIME = LocalDateTime.of(2026, 1, 1, 0, 0);
+    /** A fixed timestamp for all jar entries, which makes the build reproducible. */
+    private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2026, 1, 1, 0, 0);
 
     private CommandsJar() {}
 
-    /** Writes {@code commands.jar} into the directory that has the jars of the whole program. */
+    /** Writes {@code commands.jar} into the directory of freno's jars, which is the first argument. */
     public static void main(String[] libraries) throws IOException {
         Path directory = Path.of(libraries[0]);
         Set<String> written = new HashSet<>();
         try (Stream<Path> files = Files.list(directory);
                 JarOutputStream out = new JarOutputStream(Files.newOutputStream(directory.resolve("commands.jar")))) {
-            out.putNextEntry(entry(JarFile.MANIFEST_NAME));
-            manifest().write(out);
+            out.putNextEntry(newEntry(JarFile.MANIFEST_NAME));
+            buildManifest().write(out);
             for (Path jar : files.filter(CommandsJar::isNeeded).sorted().toList()) {
-                add(jar, written, out);
+                copyEntries(jar, written, out);
             }
         }
     }
 
-    private static ZipEntry entry(String name) {
+    private static ZipEntry newEntry(String name) {
         ZipEntry entry = new ZipEntry(name);
-        entry.setTimeLocal(TIME);
+        entry.setTimeLocal(ENTRY_TIME);
         return entry;
     }
 
-    private static Manifest manifest() {
+    private static Manifest buildManifest() {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, Freno.class.getName());
@@ -70,21 +70,21 @@ final class CommandsJar {
         return NEEDED.stream().anyMatch(jar.getFileName().toString()::startsWith);
     }
 
-    private static void add(Path jar, Set<String> written, JarOutputStream out) throws IOException {
+    private static void copyEntries(Path jar, Set<String> written, JarOutputStream out) throws IOException {
         try (ZipFile in = new ZipFile(jar.toFile())) {
             for (ZipEntry entry : in.stream().toList()) {
                 String name = entry.getName();
                 if (!entry.isDirectory() && !name.startsWith("META-INF/") && written.add(name)) {
-                    out.putNextEntry(entry(name));
-                    out.write(name.endsWith(".class") ? upToDate(entry, in) : content(entry, in));
+                    out.putNextEntry(newEntry(name));
+                    out.write(name.endsWith(".class") ? upgradeClassFile(entry, in) : readEntry(entry, in));
                     out.closeEntry();
                 }
             }
         }
     }
 
-    private static byte[] upToDate(ZipEntry entry, ZipFile jar) throws IOException {
-        byte[] content = content(entry, jar);
+    private static byte[] upgradeClassFile(ZipEntry entry, ZipFile jar) throws IOException {
+        byte[] content = readEntry(entry, jar);
         ClassFile format = ClassFile.of(
                 StackMapsOption.GENERATE_STACK_MAPS,
                 ClassHierarchyResolverOption.of(
@@ -106,7 +106,7 @@ final class CommandsJar {
                         }));
     }
 
-    private static byte[] content(ZipEntry entry, ZipFile jar) throws IOException {
+    private static byte[] readEntry(ZipEntry entry, ZipFile jar) throws IOException {
         try (InputStream in = jar.getInputStream(entry)) {
             return in.readAllBytes();
         }

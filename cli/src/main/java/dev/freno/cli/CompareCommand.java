@@ -32,10 +32,10 @@ import picocli.CommandLine.Option;
             "3:one node does not answer"
         })
 final class CompareCommand extends NodeCommand {
-    /** An app that no rule is meant for. */
+    /** The app name for checks that no app-specific throttle should match. */
     private static final String ANY_APP = "freno-compare";
 
-    /** Beyond that, more apps tell no more about rules. */
+    /** The maximum number of recently seen apps for which the two nodes' throttles are compared. */
     private static final int MAX_APPS = 50;
 
     @Option(
@@ -73,7 +73,7 @@ final class CompareCommand extends NodeCommand {
 
     @Override
     int run(NodeClient node) throws IOException, InterruptedException {
-        NodeClient other = other("--with", with);
+        NodeClient other = otherNode("--with", with);
         Fields group = groupOf(other, "--with");
         boolean isOriginal = RulePlan.isOriginal(group);
         if (isOriginal && !group.text("State").equals("Leader")) {
@@ -87,7 +87,7 @@ final class CompareCommand extends NodeCommand {
         List<ListedRule> here = ListedRule.of(node, false);
         List<ListedRule> rules = new ArrayList<>(here);
         rules.addAll(there);
-        List<Comparison> comparisons = comparisons(node, other, rules);
+        List<Comparison> comparisons = planComparisons(node, other, rules);
         if (comparisons.isEmpty()) {
             return failed(FAILED, "neither of them has a store");
         }
@@ -98,7 +98,7 @@ final class CompareCommand extends NodeCommand {
                 comparisons.stream().filter(Comparison::wasAsked).toList();
         boolean isSame = differentRules == 0 && asked.stream().noneMatch(Comparison::isLasting);
         if (json) {
-            programOut().println(json(asked, took, differentRules, isSame));
+            programOut().println(toJson(asked, took, differentRules, isSame));
         } else {
             show(asked, took, differentRules);
         }
@@ -111,25 +111,26 @@ final class CompareCommand extends NodeCommand {
     }
 
     /**
-     * Each app about each store. Where none is named, one question about each store, and one for each app that has asked the other node
-     * lately: what is true of one app and not of another is a matter of rules.
+     * Returns one comparison for each pair of app and store. Without {@code --app}, each store is checked with a
+     * neutral app name, and the first store also with each recent app of the other node, to reveal differing throttles.
      */
-    private List<Comparison> comparisons(NodeClient node, NodeClient other, List<ListedRule> rules) throws IOException {
+    private List<Comparison> planComparisons(NodeClient node, NodeClient other, List<ListedRule> rules)
+            throws IOException {
         List<String> asked = stores;
         if (asked.isEmpty()) {
-            // Where only one of them knows a store, that is a difference.
-            TreeSet<String> known =
+            // Use the stores of both nodes, so that a store which one node lacks shows up as a difference.
+            TreeSet<String> storeNames =
                     new TreeSet<>(node.read("/aggregated-metrics").keySet());
-            known.addAll(other.read("/aggregated-metrics").keySet());
-            // The further metrics of a store have its name, a slash and their own.
-            asked = known.stream()
+            storeNames.addAll(other.read("/aggregated-metrics").keySet());
+            // Keep type/store, and drop the additional metrics, which are listed as type/store/metric.
+            asked = storeNames.stream()
                     .filter(name -> name.indexOf('/') == name.lastIndexOf('/'))
                     .toList();
         }
         List<Comparison> comparisons = new ArrayList<>();
         for (String app : apps.isEmpty() ? List.of(ANY_APP) : apps) {
             for (String store : asked) {
-                comparisons.add(new Comparison(app, store, false, isByChance(app, rules)));
+                comparisons.add(new Comparison(app, store, false, isPartlyThrottled(app, rules)));
             }
         }
         if (apps.isEmpty() && !asked.isEmpty()) {
@@ -137,7 +138,7 @@ final class CompareCommand extends NodeCommand {
             other.read("/recent-apps/60").keySet().stream()
                     .map(key -> key.substring(0, Math.max(0, key.indexOf('/'))))
                     .filter(app -> !app.isEmpty() && !app.equals(ANY_APP))
-                    .filter(app -> !AppName.isInternal(app) && !isByChance(app, rules))
+                    .filter(app -> !AppName.isInternal(app) && !isPartlyThrottled(app, rules))
                     .distinct()
                     .sorted()
                     .limit(MAX_APPS)
@@ -146,11 +147,14 @@ final class CompareCommand extends NodeCommand {
         return comparisons;
     }
 
-    private static boolean isByChance(String app, List<ListedRule> rules) {
-        return rules.stream().anyMatch(rule -> rule.isByChanceFor(app));
+    private static boolean isPartlyThrottled(String app, List<ListedRule> rules) {
+        return rules.stream().anyMatch(rule -> rule.partlyThrottles(app));
     }
 
-    /** Asks each question once, and again until the time is over or somebody ends it; how long that took. */
+    /**
+     * Repeats all checks on both nodes until {@code --for} expires or the user presses Ctrl-C. Returns the elapsed
+     * time.
+     */
     private Duration compare(NodeClient node, NodeClient other, List<Comparison> comparisons)
             throws InterruptedException {
         Signals.handle("INT", () -> isStopped = true);
@@ -162,7 +166,7 @@ final class CompareCommand extends NodeCommand {
                 Duration next = now.plus(interval);
                 for (Comparison comparison : comparisons) {
                     if (!isStopped) {
-                        comparison.ask(node, other, second, since(start));
+                        comparison.ask(node, other, second, elapsedSince(start));
                     }
                 }
                 long different =
@@ -170,14 +174,14 @@ final class CompareCommand extends NodeCommand {
                 terminal.redraw(List.of(now.toSeconds() + " s of " + Words.span(time.toMillis()) + ": "
                         + Words.counted(comparisons.size(), "check", "checks") + ", "
                         + (different == 0 ? "no difference yet" : different + " answered differently so far")));
-                TimeUnit.NANOSECONDS.sleep(next.minus(since(start)).toNanos());
-                now = since(start);
+                TimeUnit.NANOSECONDS.sleep(next.minus(elapsedSince(start)).toNanos());
+                now = elapsedSince(start);
             } while (!isStopped && now.compareTo(time) < 0);
         }
         return now;
     }
 
-    private static Duration since(long startNanos) {
+    private static Duration elapsedSince(long startNanos) {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
@@ -196,12 +200,12 @@ final class CompareCommand extends NodeCommand {
                         : " No store was behind: compare them while one is, too."));
         if (!lasting.isEmpty()) {
             out().println();
-            table(lasting, "DIFFERED FOR", "WHY");
+            printDifferences(lasting, "DIFFERED FOR", "WHY");
         }
         if (!momentary.isEmpty()) {
             out().println();
             out().println("For moments, because one saw it before the other:");
-            table(momentary, "AT MOST FOR", "HOW OFTEN");
+            printDifferences(momentary, "AT MOST FOR", "HOW OFTEN");
         }
         if (differentRules > 0) {
             out().println();
@@ -210,36 +214,36 @@ final class CompareCommand extends NodeCommand {
         }
     }
 
-    private void table(List<Comparison> comparisons, String length, String last) {
+    private void printDifferences(List<Comparison> comparisons, String length, String last) {
         Table table = new Table("STORE", "APP", "HERE", "THERE", length, last);
         for (Comparison comparison : comparisons) {
-            Comparison.Periods differences = comparison.differences();
+            Comparison.DifferencePeriods differences = comparison.differences();
             Comparison.Difference example = Objects.requireNonNull(differences.example);
             table.add(
                     comparison.store,
                     comparison.app.equals(ANY_APP) ? "any" : comparison.app,
-                    words(example.here()),
-                    words(example.there()),
+                    formatAnswer(example.here()),
+                    formatAnswer(example.there()),
                     Words.tenths(differences.longest.toMillis() / 1000.0) + " s",
                     comparison.isLasting() ? example.why() : "" + differences.count);
         }
         table.print(out());
     }
 
-    private static String words(Comparison.ComparedAnswer answer) {
+    private static String formatAnswer(Comparison.ComparedAnswer answer) {
         Comparison.Level level = answer.level();
         return (answer.status() == 0 ? "–" : "" + answer.status())
                 + (level == null ? "" : "  " + Words.number(level.value()) + " of " + Words.number(level.threshold()));
     }
 
-    private static String json(List<Comparison> asked, Duration took, int differentRules, boolean isSame) {
+    private static String toJson(List<Comparison> asked, Duration took, int differentRules, boolean isSame) {
         JsonWriter json = JsonWriter.object()
                 .put("Same", isSame)
                 .put("Seconds", took.toMillis() / 1000.0)
                 .put("Checks", asked.size())
                 .openArray("Differences");
         for (Comparison comparison : asked) {
-            Comparison.Periods differences = comparison.differences();
+            Comparison.DifferencePeriods differences = comparison.differences();
             Comparison.Difference example = differences.example;
             if (example != null) {
                 json.openObject()
@@ -249,8 +253,8 @@ final class CompareCommand extends NodeCommand {
                         .put("LongestSeconds", differences.longest.toMillis() / 1000.0)
                         .put("Times", differences.count)
                         .put("Why", example.why());
-                put(json.openObject("Here"), example.here());
-                put(json.openObject("There"), example.there());
+                putAnswer(json.openObject("Here"), example.here());
+                putAnswer(json.openObject("There"), example.there());
                 json.closeObject();
             }
         }
@@ -260,7 +264,7 @@ final class CompareCommand extends NodeCommand {
                 .text();
     }
 
-    private static void put(JsonWriter json, Comparison.ComparedAnswer answer) {
+    private static void putAnswer(JsonWriter json, Comparison.ComparedAnswer answer) {
         Comparison.Level level = answer.level();
         json.put("StatusCode", answer.status())
                 .putKnown("Value", level == null ? null : level.value())

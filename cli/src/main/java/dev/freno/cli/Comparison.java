@@ -6,26 +6,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The answers of two nodes to one check, for as long as they are asked. For one thread. */
+/** Tracks how two nodes' answers to the same check differ during {@code freno compare}. Not thread-safe. */
 final class Comparison {
-    /** Values that are this far from each other, in thresholds, come from other hosts or queries, and not from another moment. */
-    private static final double FAR = 0.5;
+    /**
+     * If two nodes' metric values differ by more than this fraction of the threshold, the cause is taken to be
+     * different hosts or queries, not timing.
+     */
+    private static final double MAX_VALUE_DEVIATION = 0.5;
 
-    /** Two nodes read their hosts at different moments. What lasts so long, and for so many questions, has another cause. */
+    /**
+     * Two nodes probe their hosts at different moments, so their answers may differ briefly. A difference counts as
+     * real after this time and {@link #LASTING_COUNT} consecutive checks.
+     */
     private static final Duration LASTING = Duration.ofSeconds(3);
 
     private static final int LASTING_COUNT = 3;
 
-    /** A value and what it may be at most. */
+    /** A metric value and its threshold. */
     record Level(double value, double threshold) {}
 
     /**
-     * What a node has answered.
+     * One node's answer to a check.
      *
-     * @param status 0 where it has not answered
-     * @param level of the store; null where the answer is not about that
-     * @param message empty with 200
-     * @param rule the name of the rule that refuses the app; empty where the node does not tell
+     * @param status the HTTP status, or 0 if the node did not answer
+     * @param level the store's metric value and threshold; null if the answer has none
+     * @param message the reason for a refusal; empty with status 200
+     * @param rule the name of the throttle that refuses the app; empty if the node does not report it
      */
     record ComparedAnswer(int status, @Nullable Level level, String message, String rule) {
         static final ComparedAnswer NONE = new ComparedAnswer(0, null, "no answer", "");
@@ -44,30 +50,30 @@ final class Comparison {
             }
         }
 
-        /** Whether a rule refuses the app. */
+        /** Whether the check was refused because the app is throttled (HTTP 417). */
         private boolean isDenied() {
             return status == 417;
         }
     }
 
-    /** Two answers that are not the same; why is for a person. */
+    /** Two nodes' differing answers to one check, with an explanation for the user. */
     record Difference(ComparedAnswer here, ComparedAnswer there, String why) {}
 
-    /** How often and for how long the two have differed. */
-    static final class Periods {
+    /** Statistics of the periods during which two nodes answered a check differently. */
+    static final class DifferencePeriods {
         private int asked;
         private int different;
         private int inPeriod;
         private boolean hasLasted;
         private Duration began = Duration.ZERO;
 
-        /** How often they began to differ. */
+        /** The number of separate periods in which the nodes' answers differed. */
         int count;
 
-        /** As far as the questions tell: until they were asked next, and agreed. */
+        /** The longest period of differing answers, measured up to the next check on which both nodes agreed. */
         Duration longest = Duration.ZERO;
 
-        /** What the longest of them looked like; null if there was none. */
+        /** A pair of answers from the longest period of disagreement; null if the nodes always agreed. */
         @Nullable Difference example;
 
         private void add(Duration at, @Nullable Difference now) {
@@ -96,54 +102,54 @@ final class Comparison {
     final String app;
     final String store;
     private final boolean isAboutRules;
-    private final boolean isByChance;
-    private final Periods all = new Periods();
-    private final Periods ofStatus = new Periods();
+    private final boolean isPartlyThrottled;
+    private final DifferencePeriods all = new DifferencePeriods();
+    private final DifferencePeriods ofStatus = new DifferencePeriods();
 
-    /** Whether the store was above its threshold at any time. */
+    /** Whether either node ever reported the store as above its threshold (HTTP 429). */
     boolean wasBehind;
 
     /**
-     * Asks nothing yet.
+     * Creates the comparison of one app's checks on one store.
      *
-     * @param isAboutRules whether it only matters if a rule refuses the app: all apps have the same value
-     * @param isByChance whether a rule refuses a share of the app's checks, so that nothing follows from a refusal by it
+     * @param isAboutRules whether to compare only refusals by a throttle, and not the metric values
+     * @param isPartlyThrottled whether a throttle refuses a random share of the app's checks, so that its refusals are ignored
      */
-    Comparison(String app, String store, boolean isAboutRules, boolean isByChance) {
+    Comparison(String app, String store, boolean isAboutRules, boolean isPartlyThrottled) {
         this.app = app;
         this.store = store;
         this.isAboutRules = isAboutRules;
-        this.isByChance = isByChance;
+        this.isPartlyThrottled = isPartlyThrottled;
     }
 
     /**
-     * Asks both nodes at the same moment, and waits for their answers.
+     * Sends the check to both nodes concurrently, and records their answers.
      *
-     * @param second where the other node is asked
-     * @param at since the beginning; never less than before
+     * @param executor the executor that sends the request to the other node
+     * @param at the time since the comparison began; must not decrease between calls
      */
-    void ask(NodeClient node, NodeClient other, Executor second, Duration at) {
+    void ask(NodeClient node, NodeClient other, Executor executor, Duration at) {
         String target = JobFlags.target("/check", app, store).toString();
         CompletableFuture<ComparedAnswer> there =
-                CompletableFuture.supplyAsync(() -> ComparedAnswer.of(other, target), second);
+                CompletableFuture.supplyAsync(() -> ComparedAnswer.of(other, target), executor);
         ComparedAnswer here = ComparedAnswer.of(node, target);
         add(at, here, there.join());
     }
 
-    /** Takes two answers that were asked for at the same moment. */
+    /** Records the two nodes' answers to checks that were sent at the same moment. */
     void add(Duration at, ComparedAnswer here, ComparedAnswer there) {
-        String why = difference(here, there);
+        String why = describeDifference(here, there);
         Difference now = why == null ? null : new Difference(here, there, why);
         all.add(at, now);
         ofStatus.add(at, here.status() == there.status() ? null : now);
         wasBehind |= here.status() == 429 || there.status() == 429;
     }
 
-    /** In which respect two answers differ, for a person; null if they do not. */
-    private @Nullable String difference(ComparedAnswer here, ComparedAnswer there) {
+    /** Describes for the user how two nodes' answers differ. Returns null if the answers are equivalent. */
+    private @Nullable String describeDifference(ComparedAnswer here, ComparedAnswer there) {
         if (here.isDenied() != there.isDenied() && here.status() != 0 && there.status() != 0) {
             String rule = here.rule() + there.rule();
-            return isByChance
+            return isPartlyThrottled
                     ? null
                     : "throttled only " + (here.isDenied() ? "here" : "there")
                             + (rule.isEmpty() ? "" : ", by the rule for " + rule);
@@ -157,29 +163,31 @@ final class Comparison {
             if (ours.threshold() != theirs.threshold()) {
                 return "the thresholds differ";
             }
-            if (Math.abs(ours.value() - theirs.value()) > FAR * ours.threshold()) {
+            if (Math.abs(ours.value() - theirs.value()) > MAX_VALUE_DEVIATION * ours.threshold()) {
                 return "the values differ: other hosts, or another query";
             }
         }
         if (here.status() == there.status()) {
             return null;
         }
-        String said = here.message().isEmpty() ? "" : "here: " + here.message();
-        String saidThere = there.message().isEmpty() ? "" : "there: " + there.message();
-        return said + (said.isEmpty() || saidThere.isEmpty() ? "" : ", ") + saidThere;
+        String messageHere = here.message().isEmpty() ? "" : "here: " + here.message();
+        String messageThere = there.message().isEmpty() ? "" : "there: " + there.message();
+        return messageHere + (messageHere.isEmpty() || messageThere.isEmpty() ? "" : ", ") + messageThere;
     }
 
     boolean wasAsked() {
         return all.asked > 0;
     }
 
-    /** Whether they differ for another reason than that one has seen something before the other. */
+    /** Whether the nodes disagreed on every check, or for too long to be explained by the timing of their probes. */
     boolean isLasting() {
         return all.hasLasted || (all.different > 0 && all.different == all.asked);
     }
 
-    /** What a person should know: for a moment, a value may differ, but not what follows from it. */
-    Periods differences() {
+    /**
+     * Returns the differences to report: all of them if the disagreement lasts, or else only those in the HTTP status.
+     */
+    DifferencePeriods differences() {
         return isLasting() ? all : ofStatus;
     }
 

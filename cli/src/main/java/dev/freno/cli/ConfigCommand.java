@@ -34,10 +34,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Work with configuration files, and with the node on this machine that has them. */
+/**
+ * {@code freno config}: creates and validates configuration files, and makes the local node reload its configuration.
+ */
 @Command(description = "Create, check or reload a configuration.", synopsisSubcommandLabel = "COMMAND")
 final class ConfigCommand extends CommandGroup {
-    /** One of the files that {@code serve} reads without being told. */
+    /** A default configuration path, which {@code freno serve} reads without {@code --config}. */
     private static final String USUAL = "conf/freno.conf.json";
 
     private static final int ORIGINAL_PORT = 8087;
@@ -60,14 +62,14 @@ final class ConfigCommand extends CommandGroup {
                             description = "File to write, - for standard output (default: ${DEFAULT-VALUE}).")
                     String file,
             @Mixin WatchFlags database,
-            @Mixin HelpFlag asked)
+            @Mixin HelpFlag helpFlag)
             throws InterruptedException {
         CommandLine line = Objects.requireNonNull(spec.subcommands().get("init"));
         return call(() -> database.isGiven(line) ? initFromDatabase(file, database, line) : initFromTemplate(file));
     }
 
     private int initFromTemplate(String file) throws IOException {
-        write(file, template());
+        write(file, readTemplate());
         if (!file.equals(STANDARD_OUTPUT)) {
             out().println("Wrote " + file + ". The database in it is 127.0.0.1:3306:");
             out().println("put your replicas there, and an account. Then:");
@@ -78,14 +80,14 @@ final class ConfigCommand extends CommandGroup {
 
     private int initFromDatabase(String file, WatchFlags flags, CommandLine line) throws IOException {
         LogLevels.quiet();
-        WatchFlags.Found found = flags.find(line);
+        WatchFlags.DiscoveredStore found = flags.find(line);
         try (ServedDatabase store = found.store()) {
             if (!store.problems().isEmpty()) {
                 throw new IOException(String.join("\n", store.problems())
                         + "\nNothing was written, because the store would lack a replica.");
             }
             FoundConfiguration configuration = new FoundConfiguration(found.database(), store, System.getenv());
-            write(file, configuration.fill(template()));
+            write(file, configuration.fill(readTemplate()));
             if (file.equals(STANDARD_OUTPUT)) {
                 configuration.notes().forEach(note -> tell("note: " + note));
                 return FINE;
@@ -98,7 +100,7 @@ final class ConfigCommand extends CommandGroup {
         }
     }
 
-    private static String template() throws IOException {
+    private static String readTemplate() throws IOException {
         try (InputStream in = ConfigCommand.class.getResourceAsStream("freno.conf.json")) {
             return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
         }
@@ -140,7 +142,7 @@ final class ConfigCommand extends CommandGroup {
                             description =
                                     "Also log in to the servers of all stores, and ask what a node would ask. Takes up to 10 seconds.")
                     boolean connect,
-            @Mixin HelpFlag asked)
+            @Mixin HelpFlag helpFlag)
             throws InterruptedException {
         Path file = config.path();
         ConfigSources sources = Configurations.sources(file);
@@ -169,7 +171,7 @@ final class ConfigCommand extends CommandGroup {
         }
         int stores = checked.stores().size();
         show((file == null ? "" : file + ": ") + "fine, " + stores + (stores == 1 ? " store" : " stores")
-                + whatRuns(sources));
+                + describeRunningNode(sources));
         if (checked.listenPort() == ORIGINAL_PORT && originalNotes.isEmpty() && stores > 0) {
             out().println("note: the node listens on port " + ORIGINAL_PORT + ", the default of ListenPort. Clients ask"
                     + " port 9777 unless FRENO_URL names another");
@@ -183,10 +185,10 @@ final class ConfigCommand extends CommandGroup {
     }
 
     /**
-     * What a running node does with these files instead of going by them, to follow a verdict; empty where that is not
-     * known.
+     * Returns notes on the running node that uses these configuration files, such as a rejected reload or a pending
+     * restart, to append to the output of {@code freno config check}. Empty if no such node can be reached.
      */
-    private static String whatRuns(ConfigSources sources) {
+    private static String describeRunningNode(ConfigSources sources) {
         OwnNode node = OwnNode.of(sources);
         if (!node.isKnown()) {
             return "";
@@ -202,31 +204,33 @@ final class ConfigCommand extends CommandGroup {
                     .mapToLong(FileStamp::modifiedMillis)
                     .max()
                     .orElse(0);
-            return InForce.unlike(running, newest) + outdated(node) + hints(node);
+            return ReloadMessages.describeUnapplied(running, newest)
+                    + describeChangedVariables(node)
+                    + describeStoreHints(node);
         } catch (NoAnswerException e) {
             return "";
         }
     }
 
-    /** What the node has found out about its stores that an operator should know, as lines to follow others. */
-    private static String hints(OwnNode node) {
-        Situation now = new Situation();
+    /** Returns the running node's hints about its stores as "note:" lines, each preceded by a line break. */
+    private static String describeStoreHints(OwnNode node) {
+        NodeStatus now = new NodeStatus();
         try {
-            now.take(node.client(null).get("/now").fields());
+            now.applyMessage(node.client(null).get("/now").fields());
         } catch (NoAnswerException e) {
             return "";
         }
         return now.stores().stream()
-                .filter(store -> store.told().has("Hint"))
-                .map(store -> "\nnote: " + store.name() + ": " + store.told().text("Hint"))
+                .filter(store -> store.fields().has("Hint"))
+                .map(store -> "\nnote: " + store.name() + ": " + store.fields().text("Hint"))
                 .collect(Collectors.joining());
     }
 
     /**
-     * Which variables of the node's environment need a restart, as a line to follow others; empty if there are none or
-     * that is not known.
+     * Returns a line break and a sentence that names the service's environment variables whose change needs a restart.
+     * Empty if there are none, or if the node's environment cannot be read.
      */
-    private static String outdated(OwnNode node) {
+    private static String describeChangedVariables(OwnNode node) {
         try {
             long process = (long) node.client(null).get("/debug/vars").fields().number("process.id", -1);
             String outdated = Configurations.outdated(process);
@@ -236,7 +240,7 @@ final class ConfigCommand extends CommandGroup {
         }
     }
 
-    /** Sends SIGHUP to the node on this machine, and tells what came of it. */
+    /** Sends SIGHUP to the local node, and reports whether the node accepted the new configuration. */
     @Command(
             description = {
                 "Apply a changed configuration to the node on this machine.",
@@ -263,7 +267,7 @@ final class ConfigCommand extends CommandGroup {
                             paramLabel = "PID",
                             description = "Process of the node (default: the node is asked for it).")
                     @Nullable Long pid,
-            @Mixin HelpFlag asked)
+            @Mixin HelpFlag helpFlag)
             throws InterruptedException {
         Path file = config.path();
         return call(() -> {
@@ -274,22 +278,22 @@ final class ConfigCommand extends CommandGroup {
             NodeClient client = (httpPort == null ? own : own.at(httpPort)).client(login);
 
             boolean isNamed = httpPort != null || pid != null;
-            String flaw = isNamed ? null : flaw(sources);
+            String readError = isNamed ? null : findReadError(sources);
             Fields running = null;
             String unknown = "the node does not report it";
             try {
-                running = ask(client, "/group").fields("Configuration");
+                running = fetchReport(client, "/group").fields("Configuration");
             } catch (IOException e) {
                 if (pid == null) {
-                    throw flaw == null ? e : new IOException(flaw, e);
+                    throw readError == null ? e : new IOException(readError, e);
                 }
                 unknown = e.getMessage();
             }
-            long process = pid == null ? process(client) : pid;
-            if (file != null && running != null && !isNamed && !isRead(file, running)) {
+            long process = pid == null ? fetchProcessId(client) : pid;
+            if (file != null && running != null && !isNamed && !isUsedByNode(file, running)) {
                 throw new IOException(
-                        flaw != null
-                                ? flaw
+                        readError != null
+                                ? readError
                                 : "the node that answers has another configuration, "
                                         + String.join(" and ", running.texts("Files"))
                                         + "; --http-port names the port of the right one");
@@ -303,14 +307,14 @@ final class ConfigCommand extends CommandGroup {
                         ? FAILED
                         : failed(FAILED, "SIGHUP sent to " + process + ", but the result is unknown: " + unknown);
             }
-            Fields after = awaitReading(client, before);
+            Fields after = awaitReload(client, before);
             List<String> refused = after.texts("Refused");
             if (!refused.isEmpty()) {
                 throw new IOException(
                         "the node has refused it, and goes on as before:\n  " + String.join("\n  ", refused));
             }
             out().println("reloaded by process " + process + ", whose log tells what has changed");
-            String later = InForce.afterRestart(after);
+            String later = ReloadMessages.describePendingRestart(after);
             if (!later.isEmpty()) {
                 out().println(later);
             }
@@ -322,17 +326,20 @@ final class ConfigCommand extends CommandGroup {
         });
     }
 
-    /** Why a file does not even show where its node is; null if it does, or if only its node may read it. */
-    private static @Nullable String flaw(ConfigSources sources) {
+    /**
+     * Returns the error that prevents reading the node's address from its configuration. Returns null if there is no
+     * error, or if this user only lacks permission to read the file.
+     */
+    private static @Nullable String findReadError(ConfigSources sources) {
         Problem found = ConfigLoader.local(sources, Configurations.variables()).unreadable();
         return found == null || found.isForbidden() ? null : found.toString();
     }
 
     /**
-     * Whether a node has that file, as far as it reports that: a node of another file can be where this one's is
-     * usually.
+     * Whether the running node uses this configuration file; also true if the node's report cannot rule that out. A
+     * node with another configuration may be listening on the default port.
      */
-    private static boolean isRead(Path file, Fields running) throws IOException {
+    private static boolean isUsedByNode(Path file, Fields running) throws IOException {
         List<String> read = running.texts("Files");
         for (String other : read) {
             Path path = Path.of(other);
@@ -345,11 +352,11 @@ final class ConfigCommand extends CommandGroup {
         return read.isEmpty();
     }
 
-    private static Fields awaitReading(NodeClient client, double before) throws IOException, InterruptedException {
+    private static Fields awaitReload(NodeClient client, double before) throws IOException, InterruptedException {
         long end = System.nanoTime() + RELOAD_LIMIT.toNanos();
         while (System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            Fields now = ask(client, "/group").fields("Configuration");
+            Fields now = fetchReport(client, "/group").fields("Configuration");
             if (now.number("ReadAt", before) != before) {
                 return now;
             }
@@ -358,9 +365,12 @@ final class ConfigCommand extends CommandGroup {
                 + " s: see its log. One that was started with nohup reads only changed files, by itself");
     }
 
-    /** In another container the same number is another process. Of other users' processes nothing can be seen. */
-    private static long process(NodeClient client) throws IOException {
-        long id = (long) ask(client, "/debug/vars").number("process.id", -1);
+    /**
+     * Returns the node's process id, after checking that a local Java process has it: the node may run in another
+     * container. Another user's process is accepted, because its command is not visible.
+     */
+    private static long fetchProcessId(NodeClient client) throws IOException {
+        long id = (long) fetchReport(client, "/debug/vars").number("process.id", -1);
         if (ProcessHandle.of(id)
                 .filter(process -> process.info().command().orElse("java").endsWith("java"))
                 .isEmpty()) {
@@ -371,7 +381,7 @@ final class ConfigCommand extends CommandGroup {
         return id;
     }
 
-    private static Fields ask(NodeClient client, String target) throws IOException {
+    private static Fields fetchReport(NodeClient client, String target) throws IOException {
         NodeAnswer answer;
         try {
             answer = client.get(target);

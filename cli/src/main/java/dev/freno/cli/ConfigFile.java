@@ -8,7 +8,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The configuration that a command is about: as an argument, or with the flag that {@code serve} has. */
+/** The path of a configuration file, given either as a positional argument or with {@code --config}. */
 final class ConfigFile {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
@@ -23,9 +23,9 @@ final class ConfigFile {
     private @Nullable Path flag;
 
     /**
-     * The file; null for those that {@code serve} reads without being told.
+     * Returns the configuration file that the user named, or null to use the default files.
      *
-     * @throws ParameterException if there are two
+     * @throws ParameterException if both the argument and {@code --config} are given
      */
     @Nullable Path path() {
         if (argument != null && flag != null) {

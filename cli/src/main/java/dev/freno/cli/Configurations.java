@@ -21,23 +21,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads configurations and tells what is wrong with them, in the same words for every command. Commands that somebody calls by hand read
- * the same as the installed service, with the same passwords from its environment.
+ * Loads configuration files and prints their errors, in the same way for every command. Variables such as passwords are
+ * also read from the installed service's environment file, so that a command sees the same values as the service.
  */
 final class Configurations {
-    /** The environment of the installed service. */
-    private static final Path SERVICE = Path.of("/etc/default/freno");
+    /** The systemd environment file of the installed service. */
+    private static final Path SERVICE_ENVIRONMENT = Path.of("/etc/default/freno");
 
-    /** Of the process in which the installed service runs. */
-    private static final String UNIT = "/freno.service";
+    /** The end of {@code /proc/PID/cgroup} for a process of freno's systemd unit. */
+    private static final String SERVICE_CGROUP = "/freno.service";
 
-    /** The launcher may set it. */
+    /** The launcher script may change {@code LC_ALL}, so a differing value does not mean that a restart is needed. */
     private static final String LOCALE = "LC_ALL";
 
     private static final String TEXT = "'([^']*+)'|\"((?:\\\\.|[^\"\\\\])*+)\"";
     private static final Pattern QUOTED = Pattern.compile(TEXT, Pattern.DOTALL);
 
-    /** One assignment as systemd reads it: texts in quotes, which may have several lines, and the rest of the line. */
+    /**
+     * Matches one assignment in a systemd environment file: quoted strings, which may span lines, then the rest of the
+     * line.
+     */
     private static final Pattern ASSIGNMENT = Pattern.compile(
             "^[ \\t]*+(?<name>[A-Za-z_]\\w*+)[ \\t]*+=(?<texts>(?:[ \\t]|" + TEXT + ")*+)"
                     + "(?<rest>(?:\\\\.|[^\\\\\\n])*?)[ \\t\\r]*$",
@@ -45,13 +48,16 @@ final class Configurations {
 
     private Configurations() {}
 
-    /** This file, or those that are looked for where none is named, on this machine. */
+    /** Returns the configuration files to read: the given file, or the default files if it is null. */
     static ConfigSources sources(@Nullable Path file) {
         ConfigSources files = file == null ? ConfigSources.USUAL : ConfigSources.only(file);
         return files.withState(stateDirectory(System.getenv(), System.getProperty("user.name", "")));
     }
 
-    /** Where this machine keeps the state of freno, by the XDG Base Directory Specification. Null for a user without a home. */
+    /**
+     * Returns freno's state directory according to the XDG Base Directory Specification; null for a user without a
+     * home.
+     */
     static @Nullable Path stateDirectory(Map<String, String> environment, String user) {
         Path state = Path.of(environment.getOrDefault("XDG_STATE_HOME", ""));
         Path home = Path.of(environment.getOrDefault("HOME", ""));
@@ -68,7 +74,9 @@ final class Configurations {
         return ConfigLoader.load(sources, overrides, variables(), Features.PLUGINS);
     }
 
-    /** A configuration that a node can be started with; null, and every reason on {@code out}, where there is none. */
+    /**
+     * Prints the warnings and errors from loading a configuration. Returns the configuration, or null if it is invalid.
+     */
     static @Nullable NodeConfig config(ConfigResult result, PrintWriter out) {
         result.warnings().forEach(warning -> out.println("warning: " + warning));
         return switch (result) {
@@ -76,38 +84,43 @@ final class Configurations {
             case ConfigResult.Invalid invalid -> {
                 invalid.problems().forEach(problem -> out.println("error: " + problem));
                 if (invalid.problems().stream().anyMatch(Problem::lacksVariable)
-                        && Files.exists(SERVICE)
-                        && !Files.isReadable(SERVICE)) {
-                    out.println("note: only root can read the service's variables in " + SERVICE + ": sudo helps");
+                        && Files.exists(SERVICE_ENVIRONMENT)
+                        && !Files.isReadable(SERVICE_ENVIRONMENT)) {
+                    out.println("note: only root can read the service's variables in " + SERVICE_ENVIRONMENT
+                            + ": sudo helps");
                 }
                 yield null;
             }
         };
     }
 
-    /** This process's own variables, and those of the service that it lacks, as far as they may be read. */
+    /** Returns this process's environment, completed from the service's environment file if that file is readable. */
     static Map<String, String> variables() {
-        Map<String, String> variables = variables(SERVICE);
+        Map<String, String> variables = variables(SERVICE_ENVIRONMENT);
         variables.putAll(System.getenv());
         return variables;
     }
 
     /**
-     * What the installed service has changed in its environment since this process was started, and that needs a restart, as a sentence; empty
-     * for nothing. Only root can tell.
+     * Returns a sentence that names the variables changed in {@code /etc/default/freno} since the node started, which
+     * need a restart. Empty if there are none, or if this user may not read them.
      */
     static String outdated(long process) {
-        List<String> names = outdated(SERVICE, Path.of("/proc", Long.toString(process)));
+        List<String> names = outdated(SERVICE_ENVIRONMENT, Path.of("/proc", Long.toString(process)));
         return names.isEmpty()
                 ? ""
-                : "Changed in " + SERVICE + ", in force after 'systemctl restart freno': " + String.join(", ", names);
+                : "Changed in " + SERVICE_ENVIRONMENT + ", in force after 'systemctl restart freno': "
+                        + String.join(", ", names);
     }
 
-    /** The names of variables of which a running service has another value than the file. Their values may be secret. */
+    /**
+     * Returns the names of the variables whose value in the running service differs from its environment file. The
+     * values are not returned, because they may be passwords.
+     */
     static List<String> outdated(Path file, Path process) {
         try {
-            // Somebody may have started the node by hand, with an environment of its own.
-            if (!Files.readString(process.resolve("cgroup")).strip().endsWith(UNIT)) {
+            // A node that was started by hand, outside systemd, does not use the environment file.
+            if (!Files.readString(process.resolve("cgroup")).strip().endsWith(SERVICE_CGROUP)) {
                 return List.of();
             }
             Map<String, String> latest = variables(file);
@@ -140,7 +153,7 @@ final class Configurations {
                 variables.put(assignments.group("name"), value.toString());
             }
         } catch (IOException e) {
-            // It is not installed here, or this user may not read it.
+            // The service is not installed, or this user may not read its environment file.
         }
         return variables;
     }

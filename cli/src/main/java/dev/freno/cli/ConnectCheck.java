@@ -13,39 +13,40 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Whether a node could ask the servers of its stores: a node in this process tries it for some seconds. */
+/** {@code freno config check --connect}: tests the login to all database servers with a temporary in-process node. */
 final class ConnectCheck {
-    private static final Duration LONGEST = Duration.ofSeconds(10);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private ConnectCheck() {}
 
-    /** Prints each server that gives no value, with the reason and what to do. Returns whether all give some. */
+    /** Prints each server whose probe fails, with the reason and a remedy. Returns true if all probes succeed. */
     static boolean run(List<StoreConfig> stores, PrintWriter out) throws InterruptedException {
         try (PrivateNode node = PrivateNode.start(stores, event -> {})) {
-            long endNanos = System.nanoTime() + LONGEST.toNanos();
+            long endNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (System.nanoTime() < endNanos
                     && !stores.stream()
-                            .allMatch(store -> isKnown(node.report(store.spec().key())))) {
-                Thread.sleep(LOOK.toMillis());
+                            .allMatch(store ->
+                                    hasAllValues(node.report(store.spec().key())))) {
+                Thread.sleep(POLL_INTERVAL.toMillis());
             }
             boolean isFine = true;
             for (StoreConfig store : stores) {
-                isFine &= print(node.report(store.spec().key()), out);
+                isFine &= printProbeResults(node.report(store.spec().key()), out);
             }
             return isFine;
         }
     }
 
-    /** Whether each server has a value: one that has none yet may only be slow. */
-    private static boolean isKnown(StoreReport store) {
+    /** Whether all servers of the store have returned a metric value. A server without one may only be slow. */
+    private static boolean hasAllValues(StoreReport store) {
         return store.inventory().hosts() > 0
                 && store.hosts().stream()
                         .flatMap(List::stream)
                         .allMatch(host -> host.reading() instanceof Reading.Value);
     }
 
-    private static boolean print(StoreReport store, PrintWriter out) {
+    private static boolean printProbeResults(StoreReport store, PrintWriter out) {
         String name = store.state().spec().key().toString();
         Map<String, String> failures = new TreeMap<>();
         for (HostReading host : store.hosts().stream().flatMap(List::stream).toList()) {

@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node as a process: starts it, waits for its end, and stops it in order on SIGTERM or SIGINT. A JVM that ends by a
- * signal reports the signal; supervisors should see a stop in order as the success it is, so the exit code is then 0, also
- * while the node is still starting.
+ * Runs a node in the foreground, and shuts it down cleanly on SIGTERM or SIGINT. The exit code after such a signal is
+ * 0, even during startup, so that a supervisor does not take the JVM's usual 128 + signal for a failure.
  */
 final class Daemon {
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
@@ -30,23 +29,21 @@ final class Daemon {
     private volatile boolean failed;
     private volatile @Nullable ConfigReload reload;
 
-    /**
-     * Of a node.
-     *
-     * @param files where the configuration comes from
-     */
     Daemon(NodeConfig config, ConfigReload.Files files, boolean showsStack) {
         this.config = config;
         this.files = files;
         this.showsStack = showsStack;
     }
 
-    /** Blocks until the node can go on no longer; to be called once. The exit code: a stop by a signal never returns. */
+    /**
+     * Starts the node, blocks until it fails, and returns the exit code. Never returns after a stop signal. Call only
+     * once.
+     */
     int run(PrintWriter err) {
         return run(err, (_, _) -> {});
     }
 
-    /** Like {@link #run(PrintWriter)}, and calls back once the node answers HTTP. */
+    /** Like {@link #run(PrintWriter)}, and calls {@code onStart} as soon as the node serves HTTP. */
     int run(PrintWriter err, BiConsumer<FrenoServer, ConfigReload> onStart) {
         LOG.info("starting {}", BuildInfo.read());
         if (config.group() instanceof GroupSettings.Raft raft) {
@@ -56,15 +53,15 @@ final class Daemon {
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
         Signals.handle("HUP", this::reload);
         try {
-            FrenoServer started = FrenoServer.start(config, this::cannotGoOn);
+            FrenoServer started = FrenoServer.start(config, this::onFatalError);
             server = started;
-            ConfigReload following = started.follow(files);
-            reload = following;
-            onStart.accept(started, following);
+            ConfigReload reloader = started.follow(files);
+            reload = reloader;
+            onStart.accept(started, reloader);
             SystemdWatchdog.start(System.getenv(), config.web().host(), started.port());
             broken.await();
         } catch (StartException e) {
-            tell(e, err);
+            printStartFailure(e, err);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -73,20 +70,20 @@ final class Daemon {
         return FAILED;
     }
 
-    /** A node that is still starting reads its files once more anyway. */
+    /** Handles SIGHUP. The signal is ignored during startup, after which the node rereads its configuration anyway. */
     private void reload() {
-        ConfigReload following = reload;
-        if (following != null) {
-            following.now();
+        ConfigReload reloader = reload;
+        if (reloader != null) {
+            reloader.now();
         }
     }
 
-    private void cannotGoOn(String why) {
+    private void onFatalError(String why) {
         LOG.error("this node cannot go on: {}", why);
         broken.countDown();
     }
 
-    private void tell(StartException failure, PrintWriter err) {
+    private void printStartFailure(StartException failure, PrintWriter err) {
         err.println("error: " + failure.getMessage());
         if (showsStack) {
             failure.printStackTrace(err);

@@ -28,7 +28,7 @@ record DatabaseService(NodeConfig node, ServedDatabase database, Consumer<String
         AtomicBoolean hasStarted = new AtomicBoolean();
         int exitCode = new Daemon(config(), source, showsStack).run(err, (server, reload) -> {
             hasStarted.set(true);
-            started(server, reload);
+            onStarted(server, reload);
         });
         if (!hasStarted.get()) {
             err.println("note: --http-port names another port. If the installed service has this one,"
@@ -42,7 +42,7 @@ record DatabaseService(NodeConfig node, ServedDatabase database, Consumer<String
         return node.withStores(List.of(database.store()));
     }
 
-    private void started(FrenoServer server, ConfigReload reload) {
+    private void onStarted(FrenoServer server, ConfigReload reload) {
         print.accept(greeting(
                 database.title(), database.describeReplicas(), node.web().localUrl(server.port()), database.key()));
         database.warnings().forEach(print);
@@ -52,7 +52,10 @@ record DatabaseService(NodeConfig node, ServedDatabase database, Consumer<String
                 print);
     }
 
-    /** What the service prints when it is ready: what it watches, and where to ask. */
+    /**
+     * Returns the startup message of {@code freno serve --database}: the watched replicas, and the URLs for checks and
+     * the web page.
+     */
     static String greeting(String title, String replicas, String url, StoreKey store) {
         return String.join(
                 "\n",

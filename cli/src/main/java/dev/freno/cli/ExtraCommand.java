@@ -12,11 +12,12 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /**
- * A command that is installed apart from the others, because it needs what no server should hold. Found by {@link ServiceLoader}, with a
- * public constructor without arguments; {@link Command#name} is its name.
+ * A command from the separate demo package, such as {@code freno bench}, whose test tools do not belong on a production
+ * server. {@link ServiceLoader} loads implementations, so each needs a public no-argument constructor.
+ * {@link Command#name} gives the command's name.
  */
 public interface ExtraCommand extends Callable<Integer> {
-    /** The command, or one that tells how to get it. */
+    /** Returns the installed command with this name, or a placeholder that prints how to install it. */
     static ExtraCommand named(String name) {
         return ServiceLoader.load(ExtraCommand.class).stream()
                 .filter(found ->
@@ -26,7 +27,7 @@ public interface ExtraCommand extends Callable<Integer> {
                 .orElseGet(Missing::new);
     }
 
-    /** Stands where an such a command is not installed. */
+    /** The placeholder for {@code freno demo} or {@code freno bench} if the demo package is not installed. */
     @Command(description = "Is installed apart; call it to see how.")
     final class Missing implements ExtraCommand {
         @Spec

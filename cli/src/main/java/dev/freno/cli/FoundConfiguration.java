@@ -18,7 +18,7 @@ import java.util.Map;
 record FoundConfiguration(Database database, ServedDatabase store, Map<String, String> environment) {
     private static final String OWN_VARIABLE = "FRENO_DB_PASSWORD";
 
-    /** Returns the template with the found store instead of its example. */
+    /** Returns the configuration template with its example store replaced by the discovered primary and replicas. */
     String fill(String template) {
         return template.substring(0, template.indexOf("  \"Stores\""))
                 + "  // "
@@ -28,7 +28,10 @@ record FoundConfiguration(Database database, ServedDatabase store, Map<String, S
                 + "\n  \"Stores\": " + store.toJson(loginKeys(), "  ") + "\n}\n";
     }
 
-    /** What the user must know or do before a node can use the file. */
+    /**
+     * Returns the steps left to the user before a node can use the generated file, such as setting the password
+     * variable.
+     */
     List<String> notes() {
         List<String> notes = new ArrayList<>(database.notConfigurable());
         if (!database.url().password().isEmpty()) {
@@ -61,7 +64,8 @@ record FoundConfiguration(Database database, ServedDatabase store, Map<String, S
     }
 
     /**
-     * The variable from which this command took the password, so that the file works in the same shell; or freno's own.
+     * Returns the environment variable for the password: {@code MYSQL_PWD} or {@code PGPASSWORD} if that already holds
+     * it, so that the generated file works in the same shell, or else {@code FRENO_DB_PASSWORD}.
      */
     private String passwordVariable() {
         String usual = isMySql() ? "MYSQL_PWD" : "PGPASSWORD";

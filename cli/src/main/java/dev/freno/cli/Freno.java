@@ -27,8 +27,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The command itself. Besides its subcommands it understands the flags of the original, with one dash or two, so that
- * existing service files keep working: {@code freno --http --config F} serves.
+ * The entry point of the {@code freno} command. Besides subcommands, it accepts the original freno's flags with one
+ * dash or two, so that existing service files keep working: {@code freno --http --config FILE} runs a node.
  */
 @Command(
         name = "freno",
@@ -46,13 +46,16 @@ import picocli.CommandLine.TypeConversionException;
 public final class Freno extends FrenoCommand {
     private static final String HELP = "help";
 
-    /** What {@code status} was called in 1.0. */
+    /** The name of {@code freno status} in version 1.0, kept as a hidden alias. */
     private static final String STORES = "stores";
 
     private static final Pattern TIME = Pattern.compile("([0-9]{1,6})(ms|[smhd])|0");
 
-    /** What follows their first word is for another command. */
-    private static final Set<String> PASSING = Set.of("run", "train");
+    /**
+     * The subcommands that stop parsing options at their first positional argument, and pass the rest to another
+     * program.
+     */
+    private static final Set<String> PASS_THROUGH_COMMANDS = Set.of("run", "train");
 
     @Option(
             names = {"-http", "--http"},
@@ -71,8 +74,11 @@ public final class Freno extends FrenoCommand {
     @Mixin
     private ServeCommand.Flags flags = new ServeCommand.Flags();
 
-    /** Those that are not called are not even loaded, which takes longer than most of them need. */
-    private static Map<String, Supplier<Object>> commands() {
+    /**
+     * Returns a factory for each subcommand. Creation is lazy, because loading all of them takes longer than most need
+     * to run.
+     */
+    private static Map<String, Supplier<Object>> subcommandFactories() {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("change", () -> new ChangeCommand());
         commands.put("wait", () -> new WaitCommand());
@@ -117,9 +123,11 @@ public final class Freno extends FrenoCommand {
         System.exit(outcome);
     }
 
-    /** What understands these arguments. Where they name a command, it knows no other. */
+    /**
+     * Builds the picocli parser for these arguments. If they begin with a subcommand, only that subcommand is loaded.
+     */
     public static CommandLine commandLine(String... arguments) {
-        Map<String, Supplier<Object>> commands = commands();
+        Map<String, Supplier<Object>> commands = subcommandFactories();
         boolean isNamed = arguments.length > 0 && !arguments[0].equals(HELP) && commands.containsKey(arguments[0]);
         CommandLine line = new CommandLine(isNamed ? CommandSpec.create().name("freno") : new Freno());
         if (isNamed) {
@@ -135,9 +143,9 @@ public final class Freno extends FrenoCommand {
         line.setUsageHelpAutoWidth(true);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setHelpFactory(PlainHelp::new);
-        line.setParameterExceptionHandler(Freno::refuse);
-        // Where picocli knows its own strategy, it writes to System.err as soon as somebody replaces that, as Vert.x
-        // does for a moment.
+        line.setParameterExceptionHandler(Freno::printUsageError);
+        // With its default execution strategy, picocli redirects its errors to System.err whenever that stream is
+        // replaced, which Vert.x does briefly. A custom strategy prevents this.
         line.setExecutionStrategy(parsed -> {
             if (parsed.hasSubcommand() && !parsed.matchedOptions().isEmpty()) {
                 line.getErr()
@@ -147,11 +155,12 @@ public final class Freno extends FrenoCommand {
             }
             return new CommandLine.RunLast().execute(parsed);
         });
-        line.registerConverter(Boolean.TYPE, Freno::truth);
-        line.registerConverter(Duration.class, Freno::time);
+        line.registerConverter(Boolean.TYPE, Freno::parseBoolean);
+        line.registerConverter(Duration.class, Freno::parseDuration);
         line.getSubcommands()
                 .values()
-                .forEach(command -> command.setStopAtPositional(PASSING.contains(command.getCommandName())));
+                .forEach(command ->
+                        command.setStopAtPositional(PASS_THROUGH_COMMANDS.contains(command.getCommandName())));
         return line;
     }
 
@@ -163,7 +172,7 @@ public final class Freno extends FrenoCommand {
 
     /** Groups the commands by topic in the help, and omits the flags, which {@code freno serve --help} lists. */
     private static void showTopics(CommandLine line) {
-        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Topic::help);
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpTopic::help);
         List<String> sections = new ArrayList<>(line.getHelpSectionKeys());
         sections.remove(UsageMessageSpec.SECTION_KEY_OPTION_LIST);
         sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
@@ -171,8 +180,8 @@ public final class Freno extends FrenoCommand {
         line.getCommandSpec().usageMessage().sectionKeys(sections);
     }
 
-    /** Says what is wrong and how the command is called; its help would hide that. */
-    private static int refuse(ParameterException wrong, String[] arguments) {
+    /** Prints a usage error and the command's synopsis. The full help is left out, because it would bury the error. */
+    private static int printUsageError(ParameterException wrong, String[] arguments) {
         CommandLine line = wrong.getCommandLine();
         PrintWriter err = line.getErr();
         err.println(PlainText.lines(String.valueOf(wrong.getMessage())));
@@ -183,8 +192,8 @@ public final class Freno extends FrenoCommand {
         return CommandLine.ExitCode.USAGE;
     }
 
-    /** Reads times as people write them: 90s, 30m, 2h, 1d. */
-    private static Duration time(String text) {
+    /** Parses a duration such as 500ms, 90s, 30m, 2h or 1d. */
+    private static Duration parseDuration(String text) {
         Matcher time = TIME.matcher(text);
         if (!time.matches()) {
             throw new TypeConversionException("'" + text + "' is no time such as 90s, 30m, 2h or 1d");
@@ -202,8 +211,8 @@ public final class Freno extends FrenoCommand {
         };
     }
 
-    /** The words for yes and no that the original's flags take. */
-    private static Boolean truth(String word) {
+    /** Parses a boolean flag value in any spelling that the original freno accepts, such as 1, t or TRUE. */
+    private static Boolean parseBoolean(String word) {
         return switch (word) {
             case "1", "t", "T", "true", "TRUE", "True" -> true;
             case "0", "f", "F", "false", "FALSE", "False" -> false;
@@ -247,12 +256,16 @@ public final class Freno extends FrenoCommand {
             """.formatted(name());
     }
 
-    /** How the command was called, so that what it advises can be copied. */
+    /**
+     * Returns the name by which freno was invoked, such as {@code ./freno}, so that suggested commands can be pasted.
+     */
     public static String name() {
         return System.getProperty("freno.command", "freno");
     }
 
-    /** Shows switches as people type them: {@code --quiet}, though {@code --quiet=false} is understood, too. */
+    /**
+     * Renders boolean flags in the help as {@code --quiet}, without a value, although {@code --quiet=false} also works.
+     */
     private static final class PlainHelp extends Help {
         PlainHelp(CommandSpec command, ColorScheme colours) {
             super(command, colours);

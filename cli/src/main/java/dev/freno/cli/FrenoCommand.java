@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** What all commands have: help, two outputs, and an exit code. */
+/** The base class of freno's commands, with the {@code --help} flag, the output streams and the exit codes. */
 abstract class FrenoCommand implements Callable<Integer> {
     static final int FINE = 0;
     static final int FAILED = 1;
@@ -21,8 +21,11 @@ abstract class FrenoCommand implements Callable<Integer> {
     @Mixin
     HelpFlag help = new HelpFlag();
 
-    /** What a command does; the exit code. An {@link IOException} has a message for people, and makes it {@link #FAILED}. */
-    interface Work {
+    /**
+     * The body of a command, which returns the exit code. An {@link IOException} is printed as an error, with exit code
+     * 1.
+     */
+    interface CommandBody {
         int run() throws IOException, InterruptedException;
     }
 
@@ -33,7 +36,7 @@ abstract class FrenoCommand implements Callable<Integer> {
         return call(this::run);
     }
 
-    final int call(Work work) throws InterruptedException {
+    final int call(CommandBody work) throws InterruptedException {
         try {
             return work.run();
         } catch (IOException e) {
@@ -43,12 +46,12 @@ abstract class FrenoCommand implements Callable<Integer> {
         }
     }
 
-    /** For people: without characters that control a terminal. */
+    /** Returns standard output for human-readable text, with terminal control characters filtered out. */
     final PrintWriter out() {
         return new PlainWriter(programOut());
     }
 
-    /** For programs, which get every character as it is. */
+    /** Returns unfiltered standard output, for machine-readable text such as JSON. */
     final PrintWriter programOut() {
         return spec.commandLine().getOut();
     }
@@ -57,12 +60,12 @@ abstract class FrenoCommand implements Callable<Integer> {
         return new PlainWriter(spec.commandLine().getErr());
     }
 
-    /** Not for the output, which may go to a program. The text may have several lines. */
+    /** Prints one or more lines to standard error, so that they stay out of piped output. */
     final void tell(String text) {
         write(err(), text);
     }
 
-    /** For the output. The text may have several lines. */
+    /** Prints one or more lines to standard output. */
     final void show(String text) {
         write(out(), text);
     }

@@ -20,14 +20,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Looks at a running group of nodes and changes it, with the configuration of any of them. */
+/** {@code freno group}: shows and changes the members of a running group of nodes, using any member's configuration. */
 @Command(description = "Show or change a group of nodes.", synopsisSubcommandLabel = "COMMAND")
 final class GroupCommand extends CommandGroup {
     private static final String LABEL = "HOST:PORT";
 
-    /** What is done with a group by raft; whether all is well then. */
-    private interface Task {
-        boolean on(GroupSettings.Raft group) throws GroupChangeException, GroupStartException;
+    /** An operation on a raft group, which returns whether it succeeded. */
+    private interface RaftOperation {
+        boolean applyTo(GroupSettings.Raft group) throws GroupChangeException, GroupStartException;
     }
 
     @Command(
@@ -36,10 +36,10 @@ final class GroupCommand extends CommandGroup {
                 "Exit code 0: a node leads and, with raft, a majority answers; 1: not so.",
                 "With a MySQL backend, it reads the tables there, which have no versions."
             })
-    int status(@Mixin NodeFlags node, @Mixin HelpFlag asked) {
-        return run(node, this::report, group -> {
-            GroupReport known = GroupTables.read(askNode(node), RaftAdmin.configured(group));
-            GroupReport report = known == null ? RaftAdmin.of(group).status() : known;
+    int status(@Mixin NodeFlags node, @Mixin HelpFlag helpFlag) {
+        return run(node, this::printBackendStatus, group -> {
+            GroupReport reportOfNode = GroupTables.read(askNode(node), RaftAdmin.configured(group));
+            GroupReport report = reportOfNode == null ? RaftAdmin.of(group).status() : reportOfNode;
             if (!node.isGiven() && report.nodes().values().stream().allMatch(PeerState.Unreachable.class::isInstance)) {
                 tell("error: there is no configuration here, and no node answers on this machine. Run this on a node of"
                         + " the group, or name its configuration with --config");
@@ -50,8 +50,8 @@ final class GroupCommand extends CommandGroup {
     }
 
     /**
-     * The node of this configuration asks the others much sooner than a process that has just started. Empty if it does not answer, or if
-     * flags name another group.
+     * Fetches the group's status through the local node, which reaches the other members much faster than a new JVM
+     * can. The result is empty if that node does not answer, or if the raft flags name another group.
      */
     static Fields askNode(NodeFlags node) {
         if (node.raftBind != null || node.raftNodes != null) {
@@ -65,7 +65,7 @@ final class GroupCommand extends CommandGroup {
         }
     }
 
-    private int report(NodeConfig config, GroupSettings.MySqlBackend backend) {
+    private int printBackendStatus(NodeConfig config, GroupSettings.MySqlBackend backend) {
         try {
             NodeConfig.Identity identity = config.identity();
             BackendReport report =
@@ -85,9 +85,9 @@ final class GroupCommand extends CommandGroup {
     int add(
             @Parameters(paramLabel = LABEL, description = "Raft address of the node.") String address,
             @Mixin NodeFlags node,
-            @Mixin HelpFlag asked) {
-        return run(node, this::refuse, group -> {
-            RaftAdmin.of(group).add(address, this::progress);
+            @Mixin HelpFlag helpFlag) {
+        return run(node, this::refuseWithBackend, group -> {
+            RaftAdmin.of(group).add(address, this::printProgress);
             return true;
         });
     }
@@ -101,9 +101,9 @@ final class GroupCommand extends CommandGroup {
     int remove(
             @Parameters(paramLabel = LABEL, description = "Raft address of the member.") String address,
             @Mixin NodeFlags node,
-            @Mixin HelpFlag asked) {
-        return run(node, this::refuse, group -> {
-            RaftAdmin.of(group).remove(address, this::progress);
+            @Mixin HelpFlag helpFlag) {
+        return run(node, this::refuseWithBackend, group -> {
+            RaftAdmin.of(group).remove(address, this::printProgress);
             return true;
         });
     }
@@ -116,9 +116,9 @@ final class GroupCommand extends CommandGroup {
     int transfer(
             @Parameters(paramLabel = LABEL, arity = "0..1", description = "The next leader (default: any).") @Nullable String target,
             @Mixin NodeFlags node,
-            @Mixin HelpFlag asked) {
-        return run(node, this::refuse, group -> {
-            RaftAdmin.of(group).transfer(target, this::progress);
+            @Mixin HelpFlag helpFlag) {
+        return run(node, this::refuseWithBackend, group -> {
+            RaftAdmin.of(group).transfer(target, this::printProgress);
             return true;
         });
     }
@@ -128,12 +128,12 @@ final class GroupCommand extends CommandGroup {
                 "Print a new secret for a group: the GroupSecret of all its nodes.",
                 "Anybody who has it can control the group, so keep it like a password."
             })
-    int secret(@Mixin HelpFlag asked) {
+    int secret(@Mixin HelpFlag helpFlag) {
         out().println(GroupSecret.random().reveal());
         return FINE;
     }
 
-    private int refuse(NodeConfig config, GroupSettings.MySqlBackend backend) {
+    private int refuseWithBackend(NodeConfig config, GroupSettings.MySqlBackend backend) {
         return failed(
                 FAILED,
                 "with a MySQL backend there are no members to change: a node takes part as soon as it is configured with"
@@ -141,7 +141,9 @@ final class GroupCommand extends CommandGroup {
     }
 
     private int run(
-            NodeFlags node, ToIntBiFunction<NodeConfig, GroupSettings.MySqlBackend> withBackend, Task withRaft) {
+            NodeFlags node,
+            ToIntBiFunction<NodeConfig, GroupSettings.MySqlBackend> withBackend,
+            RaftOperation withRaft) {
         LogLevels.quiet();
         Overrides overrides = new Overrides(null, null, node.raftBind, node.raftNodes, false);
         NodeConfig config = Configurations.config(Configurations.load(node.sources(), overrides), err());
@@ -150,7 +152,7 @@ final class GroupCommand extends CommandGroup {
         }
         try {
             return switch (config.group()) {
-                case GroupSettings.Raft raft -> withRaft.on(raft) ? FINE : FAILED;
+                case GroupSettings.Raft raft -> withRaft.applyTo(raft) ? FINE : FAILED;
                 case GroupSettings.MySqlBackend backend -> withBackend.applyAsInt(config, backend);
                 case GroupSettings.InMemory _ -> throw new IllegalStateException("no file configures such a group");
             };
@@ -159,8 +161,8 @@ final class GroupCommand extends CommandGroup {
         }
     }
 
-    /** Progress is for people who wait, so it is not kept back. */
-    private void progress(String line) {
+    /** Prints a progress line and flushes it, because the user is waiting. */
+    private void printProgress(String line) {
         out().println(line);
         out().flush();
     }

@@ -15,14 +15,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Groups as tables for people, and on {@code err} what is wrong with them. Each method returns whether the group works. */
+/**
+ * Prints the tables and warnings of {@code freno group status}. The print methods return whether the group is healthy.
+ */
 final class GroupTables {
-    /** From here on a node is not counted as healthy. */
+    /** A node that has not updated its row in the MySQL backend for this long is no longer shown as healthy. */
     private static final long SILENT_SECONDS = 6;
 
     private GroupTables() {}
 
-    /** The report of a node that has asked all others; null if it did not. */
+    /** Parses the group status from a node's {@code /group} response. Returns null if the response lists no nodes. */
     static @Nullable GroupReport read(Fields answer, List<InstanceKey> configured) {
         if (!answer.has("Nodes")) {
             return null;
@@ -30,8 +32,8 @@ final class GroupTables {
         Map<InstanceKey, PeerState> nodes = new TreeMap<>();
         Map<InstanceKey, PeerAbout> about = new TreeMap<>();
         for (Fields node : answer.all("Nodes")) {
-            InstanceKey name = address(node.text("Name"));
-            nodes.put(name, state(node));
+            InstanceKey name = parseAddress(node.text("Name"));
+            nodes.put(name, parsePeerState(node));
             Double ahead = node.number("ClockAheadMillis");
             about.put(
                     name,
@@ -41,10 +43,10 @@ final class GroupTables {
                             node.flag("Forced")));
         }
         String http = answer.text("LeaderHttp");
-        return new GroupReport(configured, nodes, http.isEmpty() ? null : address(http), about);
+        return new GroupReport(configured, nodes, http.isEmpty() ? null : parseAddress(http), about);
     }
 
-    private static PeerState state(Fields node) {
+    private static PeerState parsePeerState(Fields node) {
         if (node.has("Why")) {
             return new PeerState.Unreachable(node.text("Why"));
         }
@@ -56,16 +58,16 @@ final class GroupTables {
                 (long) node.number("Term", 0),
                 (long) node.number("Committed", -1),
                 (long) node.number("Applied", -1),
-                node.texts("Members").stream().map(GroupTables::address).collect(Collectors.toSet()),
+                node.texts("Members").stream().map(GroupTables::parseAddress).collect(Collectors.toSet()),
                 true,
                 null);
     }
 
-    private static InstanceKey address(String text) {
+    private static InstanceKey parseAddress(String text) {
         return InstanceKey.parse(text, 0);
     }
 
-    private static String clock(PeerAbout about) {
+    private static String formatClockOffset(PeerAbout about) {
         Duration ahead = about.clockAhead();
         if (ahead == null || ahead.abs().toSeconds() == 0) {
             return ahead == null ? "" : "agrees";
@@ -83,8 +85,8 @@ final class GroupTables {
             String remark = group.configured().contains(node) ? "" : "not in this configuration";
             String more = remark.isEmpty() ? "" : remark + "; ";
             switch (state) {
-                case PeerState.Unreachable silent ->
-                    table.add(name, votes, "unreachable", "-", "-", "-", version, "", more + silent.why());
+                case PeerState.Unreachable unreachable ->
+                    table.add(name, votes, "unreachable", "-", "-", "-", version, "", more + unreachable.why());
                 case PeerState.Empty _ ->
                     table.add(name, votes, "empty", "-", "-", "-", version, "", more + "holds no data yet");
                 case PeerState.Member member ->
@@ -96,7 +98,7 @@ final class GroupTables {
                             "" + member.committed(),
                             "" + member.applied(),
                             version,
-                            clock(about),
+                            formatClockOffset(about),
                             remark);
             }
         });
@@ -105,10 +107,10 @@ final class GroupTables {
             out.println("the leader serves HTTP at " + group.leaderHttp());
         }
         if (group.differs()) {
-            err.println("warning: the group has agreed on the members " + text(group.members())
-                    + ", this configuration names " + text(group.configured())
-                    + lacks("the configuration", group.members(), group.configured())
-                    + lacks("the group", group.configured(), group.members())
+            err.println("warning: the group has agreed on the members " + formatNodes(group.members())
+                    + ", this configuration names " + formatNodes(group.configured())
+                    + describeMissingNodes("the configuration", group.members(), group.configured())
+                    + describeMissingNodes("the group", group.configured(), group.members())
                     + ". The former are in force: set RaftNodes to them, or change them with freno group add"
                     + " and remove");
         }
@@ -127,13 +129,13 @@ final class GroupTables {
         return group.leader() != null && group.hasMajority();
     }
 
-    private static String lacks(String who, List<InstanceKey> all, List<InstanceKey> its) {
+    private static String describeMissingNodes(String who, List<InstanceKey> all, List<InstanceKey> present) {
         List<InstanceKey> missing =
-                all.stream().filter(node -> !its.contains(node)).toList();
-        return missing.isEmpty() ? "" : "; " + who + " lacks " + text(missing);
+                all.stream().filter(node -> !present.contains(node)).toList();
+        return missing.isEmpty() ? "" : "; " + who + " lacks " + formatNodes(missing);
     }
 
-    private static String text(List<InstanceKey> nodes) {
+    private static String formatNodes(List<InstanceKey> nodes) {
         return nodes.stream().map(InstanceKey::toString).collect(Collectors.joining(", ", "[", "]"));
     }
 

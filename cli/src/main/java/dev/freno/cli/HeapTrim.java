@@ -10,18 +10,18 @@ import javax.management.NotificationEmitter;
 import javax.management.openmbean.CompositeData;
 
 /**
- * Has the heap collected as a whole when much of what it keeps may be garbage. The serial collector does so by itself only
- * when nothing more fits below {@code -Xmx}: what was promoted and then forgotten would pile up to that bound, whatever is
- * in use, and resident memory with it. A whole collection stops the process for about two milliseconds for each megabyte in
- * use. The JVM compares after its own collections, so that in between this costs nothing.
+ * Keeps resident memory low by triggering a full garbage collection when the tenured generation has grown. On its own,
+ * the serial collector lets garbage pile up there until {@code -Xmx} is reached. A full collection pauses the process
+ * for about 2 ms per megabyte in use. The JVM tests the usage threshold only after its own collections, so watching
+ * costs nothing.
  *
- * <p>With a collector that has no tenured generation it does nothing. Thread-safe.
+ * <p>Does nothing with a collector that has no tenured generation. Thread-safe.
  */
 final class HeapTrim {
-    /** Of the serial and of the old parallel collector. */
+    /** The name of the serial garbage collector's old-generation memory pool. */
     private static final String TENURED = "Tenured Gen";
 
-    /** So much garbage is never worth a collection. */
+    /** The minimum growth of the tenured generation, in bytes, that is worth a full garbage collection. */
     static final long LEAST_GARBAGE = 4L << 20;
 
     private final MemoryPoolMXBean pool;
@@ -30,7 +30,7 @@ final class HeapTrim {
         this.pool = pool;
     }
 
-    /** Begins to watch this JVM's heap, for as long as it lives; once. */
+    /** Starts watching the heap for the lifetime of the JVM. Call only once. */
     static void start() {
         ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP
@@ -42,22 +42,24 @@ final class HeapTrim {
 
     private void watch() {
         NotificationEmitter memory = (NotificationEmitter) ManagementFactory.getMemoryMXBean();
-        memory.addNotificationListener((notification, handback) -> heard(notification), null, null);
-        allowGarbage();
+        memory.addNotificationListener((notification, handback) -> onMemoryNotification(notification), null, null);
+        updateUsageThreshold();
     }
 
-    private void heard(Notification notification) {
+    private void onMemoryNotification(Notification notification) {
         if (notification.getType().equals(MemoryNotificationInfo.MEMORY_THRESHOLD_EXCEEDED)
                 && MemoryNotificationInfo.from((CompositeData) notification.getUserData())
                         .getPoolName()
                         .equals(pool.getName())) {
             System.gc();
-            allowGarbage();
+            updateUsageThreshold();
         }
     }
 
-    /** A quarter of what was in use after the last whole collection. */
-    private void allowGarbage() {
+    /**
+     * Schedules the next full garbage collection for when the live data has grown by a quarter, and by at least 4 MB.
+     */
+    private void updateUsageThreshold() {
         MemoryUsage collected = pool.getCollectionUsage();
         long inUse = collected == null ? 0 : collected.getUsed();
         long most = pool.getUsage().getMax();

@@ -15,11 +15,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command with the terminal and the process group of this one. It can be stopped, with all that it has started, and
- * continued. Should this JVM be killed, the command is ended, since nobody would hold it back any more. Thread-safe.
+ * The child process of {@code freno run}, which can be paused and resumed together with its descendants. The child
+ * shares freno's terminal and process group. If the JVM is killed, the child is terminated, so that it cannot run
+ * unthrottled. Thread-safe.
  */
 final class HeldProcess implements AutoCloseable {
-    /** Sends signals, which Java cannot. Its input ends with the JVM, however that ends. */
+    /**
+     * A shell script that sends the signals that Java cannot send. When the JVM dies, the script's input closes and the
+     * script terminates the child process.
+     */
     private static final String GUARD = """
         trap '' HUP INT QUIT TERM
         read -r command || exit
@@ -34,16 +38,16 @@ final class HeldProcess implements AutoCloseable {
         """;
 
     /**
-     * For how long after INT nothing holds the command, which may complete a transaction. It need not end: psql and
-     * mysql only cancel their statement.
+     * How long the child process is not paused after SIGINT, so that it can finish its transaction. The child may keep
+     * running afterwards: psql and mysql only cancel the current statement.
      */
     static final Duration AFTER_INTERRUPT = Duration.ofSeconds(30);
 
     private final Process command;
     private final Process guard;
     private final LongSupplier clock;
-    private final PrintStream orders;
-    private final BufferedReader answers;
+    private final PrintStream guardInput;
+    private final BufferedReader guardOutput;
     private boolean held;
     private boolean ending;
     private long interruptedUntil;
@@ -53,19 +57,19 @@ final class HeldProcess implements AutoCloseable {
         this.guard = guard;
         this.clock = clock;
         this.interruptedUntil = clock.getAsLong();
-        this.orders = new PrintStream(guard.getOutputStream(), true, StandardCharsets.US_ASCII);
-        this.answers = guard.inputReader(StandardCharsets.US_ASCII);
-        orders.println(command.pid());
+        this.guardInput = new PrintStream(guard.getOutputStream(), true, StandardCharsets.US_ASCII);
+        this.guardOutput = guard.inputReader(StandardCharsets.US_ASCII);
+        guardInput.println(command.pid());
     }
 
-    /** Starts a command, which has this JVM's input and output. */
+    /** Starts a child process that inherits the JVM's standard input, output and error. */
     static HeldProcess start(List<String> line) throws IOException {
         return start(line, System::nanoTime, "/bin/sh");
     }
 
     /**
-     * The same with another clock, in nanoseconds, and another shell. The shell starts first: nothing runs without its
-     * guard.
+     * Starts a child process with the given nanosecond clock and shell. The shell that sends the signals starts first,
+     * so that the child never runs unsupervised.
      */
     static HeldProcess start(List<String> line, LongSupplier clock, String shell) throws IOException {
         Process guard = new ProcessBuilder(shell, "-c", GUARD)
@@ -82,9 +86,9 @@ final class HeldProcess implements AutoCloseable {
     }
 
     /**
-     * The launcher sets {@code LC_ALL} for Java alone.
+     * Restores the user's {@code LC_ALL} for the child process, because the launcher script overrides it for the JVM.
      *
-     * @param before what the user has set, empty for nothing; null if the launcher has changed nothing
+     * @param before the user's value, empty if it was unset; null if the launcher did not change it
      */
     static void restoreLocale(Map<String, String> environment, @Nullable String before) {
         if (before != null) {
@@ -95,12 +99,12 @@ final class HeldProcess implements AutoCloseable {
         }
     }
 
-    /** Whether it has ended by then. */
+    /** Waits up to {@code limit} for the child process to exit, and returns whether it did. */
     boolean awaitEnd(Duration limit) throws InterruptedException {
         return command.waitFor(limit);
     }
 
-    /** After its end; 128 and the signal's number if it was one that ended it. */
+    /** Returns the exit code of the finished child process: 128 plus the signal number if a signal killed it. */
     int exitCode() {
         return command.exitValue();
     }
@@ -109,64 +113,66 @@ final class HeldProcess implements AutoCloseable {
         return held && command.isAlive();
     }
 
-    /** Stops all of it, also what it starts meanwhile. */
+    /** Pauses the child process and its descendants with SIGSTOP, including any that are forked meanwhile. */
     synchronized void hold() {
         if (ending || clock.getAsLong() - interruptedUntil < 0) {
             return;
         }
         held = true;
         Set<Long> stopped = new HashSet<>();
-        for (Set<Long> others = running(); stopped.addAll(others); others = running()) {
-            send("STOP");
+        for (Set<Long> others = livePids(); stopped.addAll(others); others = livePids()) {
+            sendSignal("STOP");
         }
     }
 
-    /** Has it go on. */
+    /** Resumes the paused child process and its descendants with SIGCONT. */
     synchronized void release() {
         if (held) {
             held = false;
-            send("CONT");
+            sendSignal("CONT");
         }
     }
 
-    /** Somebody else has continued it. */
+    /**
+     * Pauses the child process again after an outside SIGCONT, such as the shell's {@code fg}, if it should be paused.
+     */
     synchronized void holdAgain() {
         if (held) {
             hold();
         }
     }
 
-    /** Sends it a signal that ends it: from now on nothing holds it back. */
+    /** Sends a terminating signal to the child process, resumes the child, and never pauses it again. */
     synchronized void end(String signal) {
-        send(signal);
+        sendSignal(signal);
         ending = true;
         release();
     }
 
-    /** Sends it INT. */
+    /** Sends SIGINT to the child process, and resumes the child so that it can handle the signal. */
     synchronized void interrupt() {
-        send("INT");
+        sendSignal("INT");
         interruptedByTerminal();
     }
 
-    /** It has got INT from the terminal. */
+    /** Resumes the child process for a grace period, so that it can handle the SIGINT that Ctrl-C has sent to it. */
     synchronized void interruptedByTerminal() {
         interruptedUntil = clock.getAsLong() + AFTER_INTERRUPT.toNanos();
         release();
     }
 
-    private Set<Long> running() {
+    private Set<Long> livePids() {
         return Stream.concat(Stream.of(command.toHandle()), command.descendants())
                 .filter(ProcessHandle::isAlive)
                 .map(ProcessHandle::pid)
                 .collect(Collectors.toSet());
     }
 
-    /** Returns when it is sent. */
-    private void send(String signal) {
-        orders.println(signal + running().stream().map(pid -> " " + pid).collect(Collectors.joining()));
+    /** Sends a signal to the child process and its descendants, and blocks until the signal is sent. */
+    private void sendSignal(String signal) {
+        guardInput.println(signal + livePids().stream().map(pid -> " " + pid).collect(Collectors.joining()));
         try {
-            answers.readLine();
+            guardOutput.readLine();
         } catch (IOException e) {
             throw new IllegalStateException("the shell that sends signals is gone", e);
         }

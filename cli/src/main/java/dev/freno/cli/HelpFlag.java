@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import picocli.CommandLine.Option;
 
-/** The way to ask for help, the same for every command: with one dash, as the original has it, or with two. */
+/** The help flag of every command: {@code --help}, {@code -h}, or {@code -help} as in the original freno. */
 public final class HelpFlag {
     @Option(
             names = {"-help", "--help", "-h"},

@@ -1,6 +1,6 @@
 package dev.freno.cli;
 
-import dev.freno.cli.RulePlan.Fate;
+import dev.freno.cli.RulePlan.ImportOutcome;
 import dev.freno.cli.RulePlan.Step;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.Words;
@@ -24,7 +24,7 @@ final class ImportRulesCommand extends NodeCommand {
     private String from = "";
 
     @Option(names = "--dry-run", description = "Only show what would be copied.")
-    private boolean isRehearsal;
+    private boolean isDryRun;
 
     @Option(names = "--replace", description = "Also replace rules that exist here and differ.")
     private boolean replaces;
@@ -34,25 +34,26 @@ final class ImportRulesCommand extends NodeCommand {
 
     @Override
     int run(NodeClient node) throws IOException {
-        NodeClient other = other("--from", from);
+        NodeClient other = otherNode("--from", from);
         boolean isOriginal = RulePlan.isOriginal(groupOf(other, "--from"));
         RulePlan plan = new RulePlan(isOriginal, replaces, Instant.now().toEpochMilli());
         List<Step> steps = plan.steps(ListedRule.of(other, isOriginal), ListedRule.of(node, false));
-        for (ListIterator<Step> each = steps.listIterator(); each.hasNext() && !isRehearsal; ) {
+        for (ListIterator<Step> each = steps.listIterator(); each.hasNext() && !isDryRun; ) {
             Step step = each.next();
-            if (step.fate() == Fate.TAKEN) {
-                NodeClient.NodeAnswer answer = node.ask("POST", target(step), Duration.ZERO);
+            if (step.outcome() == ImportOutcome.TAKEN) {
+                NodeClient.NodeAnswer answer = node.ask("POST", buildRequest(step), Duration.ZERO);
                 if (!answer.isOk()) {
-                    each.set(new Step(step.rule(), Fate.REFUSED, answer.fields().text("Message")));
+                    each.set(new Step(
+                            step.rule(), ImportOutcome.REFUSED, answer.fields().text("Message")));
                 }
             }
         }
         if (json) {
-            programOut().println(json(steps));
+            programOut().println(toJson(steps));
         } else {
-            show(steps);
+            printSteps(steps);
         }
-        return steps.stream().noneMatch(step -> step.fate() == Fate.REFUSED) ? FINE : FAILED;
+        return steps.stream().noneMatch(step -> step.outcome() == ImportOutcome.REFUSED) ? FINE : FAILED;
     }
 
     @Override
@@ -60,10 +61,10 @@ final class ImportRulesCommand extends NodeCommand {
         return ". --from and --server name the two";
     }
 
-    private String target(Step step) {
+    private String buildRequest(Step step) {
         ListedRule rule = step.rule();
         String reason = rule.reason().isEmpty() ? "taken over from " + ServerFlags.withoutLogin(from) : rule.reason();
-        return new Target(rule.isHost() ? "/skip-host" : "/throttle-app", rule.name())
+        return new NodeRequest(rule.isHost() ? "/skip-host" : "/throttle-app", rule.name())
                 .with("ttlMinutes", step.minutes())
                 .with("ratio", rule.isHost() ? null : rule.ratio())
                 .with("store_name", rule.store())
@@ -71,10 +72,12 @@ final class ImportRulesCommand extends NodeCommand {
                 .toString();
     }
 
-    private void show(List<Step> steps) {
-        long taken = steps.stream().filter(step -> step.fate() == Fate.TAKEN).count();
-        out().println(Words.counted((int) taken, "rule", "rules") + (isRehearsal ? " would be" : "")
-                + " taken over from " + ServerFlags.withoutLogin(from) + ".");
+    private void printSteps(List<Step> steps) {
+        long taken = steps.stream()
+                .filter(step -> step.outcome() == ImportOutcome.TAKEN)
+                .count();
+        out().println(Words.counted((int) taken, "rule", "rules") + (isDryRun ? " would be" : "") + " taken over from "
+                + ServerFlags.withoutLogin(from) + ".");
         if (steps.isEmpty()) {
             return;
         }
@@ -87,19 +90,19 @@ final class ImportRulesCommand extends NodeCommand {
                     rule.isHost() ? "" : rule.store() == null ? "all" : rule.store(),
                     rule.isHost() ? "skipped" : Words.percent(rule.ratio()),
                     rule.isPermanent() ? "no end" : rule.endMillis() < 0 ? "?" : Words.time(rule.endMillis()),
-                    (step.fate() == Fate.REFUSED ? "no: " : "") + step.why());
+                    (step.outcome() == ImportOutcome.REFUSED ? "no: " : "") + step.why());
         }
         table.print(out());
     }
 
-    private String json(List<Step> steps) {
-        JsonWriter json = JsonWriter.object().put("DryRun", isRehearsal).openArray("Rules");
+    private String toJson(List<Step> steps) {
+        JsonWriter json = JsonWriter.object().put("DryRun", isDryRun).openArray("Rules");
         for (Step step : steps) {
             ListedRule rule = step.rule();
             json.openObject()
                     .put(rule.isHost() ? "Host" : "App", rule.name())
                     .putKnown("Store", rule.store())
-                    .put("Outcome", step.fate().name())
+                    .put("Outcome", step.outcome().name())
                     .put("Message", step.why())
                     .closeObject();
         }

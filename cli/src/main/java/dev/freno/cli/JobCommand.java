@@ -12,10 +12,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
-/** A command that holds a job back until it may write. Only an answer with 200 is a yes. It says why it waits, each reason once. */
+/**
+ * The base of {@code freno wait} and {@code freno run}, which block until a check returns HTTP 200. The reason for
+ * waiting is printed whenever it changes.
+ */
 abstract class JobCommand extends NodeCommand {
-    /** For so long a node is asked to wait at most before it answers. */
-    private static final Duration LONGEST = Duration.ofSeconds(30);
+    /** The longest {@code wait} parameter of a single long-polling check. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private static final long LEAST_PAUSE_MILLIS = 500;
     private static final List<String> WRONG_NAME = List.of("NO_SUCH_STORE", "NO_APP");
@@ -23,58 +26,65 @@ abstract class JobCommand extends NodeCommand {
     @Mixin
     private JobFlags job = new JobFlags();
 
-    private String told = "";
+    private String lastReason = "";
 
-    /** Whether a node has judged the question. If it is wrong later, an operator may be changing the configuration. */
-    private boolean isUnderstood;
+    /**
+     * Whether a node has ever accepted this check as valid. After that, an error such as "no such store" is retried,
+     * because an operator may be changing the configuration.
+     */
+    private boolean wasCheckAccepted;
 
-    /** Whether waiting does not help. */
-    private boolean isHopeless;
+    /** Whether the check failed for a reason that waiting cannot fix, such as a wrong store name or login. */
+    private boolean isPermanentFailure;
 
-    /** Asks once; the exit code that tells of the answer. */
+    /** Sends one check, and returns the exit code that corresponds to the answer. */
     final int ask(NodeClient node, Duration wait) {
         try {
-            Target target = job.target("/check").with("wait", wait.isZero() ? null : wait.toMillis() + "ms");
+            NodeRequest target = job.target("/check").with("wait", wait.isZero() ? null : wait.toMillis() + "ms");
             NodeAnswer answer = node.ask("GET", target.toString(), wait);
             Fields fields = answer.fields();
             if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
-                node.askNext(); // this one may have no leader
+                node.switchToNextNode(); // this one may have no leader
             }
-            boolean isWrong = outcome(answer) == MISUSED || WRONG_NAME.contains(fields.text("Reason"));
-            isUnderstood |= answer.isOk()
+            boolean isWrong = exitCodeFor(answer) == MISUSED || WRONG_NAME.contains(fields.text("Reason"));
+            wasCheckAccepted |= answer.isOk()
                     || (!isWrong && answer.status() != HttpURLConnection.HTTP_NOT_FOUND && fields.has("Reason"));
-            isHopeless = isWrong && !isUnderstood;
+            isPermanentFailure = isWrong && !wasCheckAccepted;
             tell(
                     answer.isOk() ? "" : fields.text("Reason") + fields.text("Message"),
-                    fields.has("Reason") ? PlainText.line(job.sentence(fields)) : refusal(answer));
-            return outcome(answer);
+                    fields.has("Reason") ? PlainText.line(job.describeAnswer(fields)) : describeRefusal(answer));
+            return exitCodeFor(answer);
         } catch (NoAnswerException e) {
-            isHopeless = false;
+            isPermanentFailure = false;
             tell("no answer", e.getMessage() + ".");
             return NO_ANSWER;
         }
     }
 
     private void tell(String reason, String sentence) {
-        if (!told.equals(reason)) {
-            told = reason;
+        if (!lastReason.equals(reason)) {
+            lastReason = reason;
             tell(sentence);
         }
     }
 
-    /** Asks until the job may write, or the time is over; null for no limit. What the last answer was, as {@link #ask} has it. */
+    /**
+     * Repeats the check until the job may write or the limit expires (null: no limit). Returns the exit code for the
+     * last answer.
+     */
     final int awaitPermission(NodeClient node, @Nullable Duration limit) throws InterruptedException {
         long end = System.nanoTime() + (limit == null ? Long.MAX_VALUE / 2 : limit.toNanos());
         int outcome = ask(node, Duration.ZERO);
-        while (outcome != FINE && !isHopeless) {
-            long asked = System.nanoTime();
-            if (end - asked <= 0) {
+        while (outcome != FINE && !isPermanentFailure) {
+            long sentNanos = System.nanoTime();
+            if (end - sentNanos <= 0) {
                 return outcome;
             }
-            Duration wait = Duration.ofNanos(Math.min(end - asked, LONGEST.toNanos()));
+            Duration wait = Duration.ofNanos(Math.min(end - sentNanos, MAX_WAIT.toNanos()));
             outcome = ask(node, wait);
-            if (outcome != FINE && System.nanoTime() - asked < wait.toNanos()) {
-                // The node does not wait, or there is none. By chance, so that many jobs do not come at once.
+            if (outcome != FINE && System.nanoTime() - sentNanos < wait.toNanos()) {
+                // The request returned early, or no node answered. Pause for a random time, so that jobs do not retry
+                // together.
                 long pause = ThreadLocalRandom.current().nextLong(LEAST_PAUSE_MILLIS, 2 * LEAST_PAUSE_MILLIS);
                 long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
                 TimeUnit.MILLISECONDS.sleep(Math.clamp(left, 0, pause));

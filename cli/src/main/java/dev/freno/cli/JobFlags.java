@@ -5,7 +5,7 @@ import dev.freno.server.net.Fields;
 import java.net.HttpURLConnection;
 import picocli.CommandLine.Option;
 
-/** The app that wants to write, and the store. */
+/** The flags that define a check: {@code --app}, {@code --store} and {@code --low-priority}. */
 final class JobFlags {
     private static final String USUAL_TYPE = "mysql";
 
@@ -26,35 +26,38 @@ final class JobFlags {
     @Option(names = "--low-priority", description = "Ask with low priority.")
     private boolean low;
 
-    /** A question about the two, with the beginning of its path. */
-    Target target(String path) {
+    /** Builds the request for the app and store of these flags, below a route such as {@code /check}. */
+    NodeRequest target(String path) {
         return target(path, app, store).with("p", low ? "low" : null);
     }
 
-    /** The same about any two. The type of nearly all stores can be left out. */
-    static Target target(String path, String app, String store) {
+    /** Builds the request {@code path/app/type/store}. A store name without a type is taken as a MySQL store. */
+    static NodeRequest target(String path, String app, String store) {
         String[] names = store.split("/", 2);
-        return names.length == 1 ? new Target(path, app, USUAL_TYPE, store) : new Target(path, app, names[0], names[1]);
+        return names.length == 1
+                ? new NodeRequest(path, app, USUAL_TYPE, store)
+                : new NodeRequest(path, app, names[0], names[1]);
     }
 
-    /** A question about a store alone. */
-    static Target storeTarget(String path, String store) {
-        return new Target(path, store.contains("/") ? store.split("/", 2) : new String[] {USUAL_TYPE, store});
+    /** Builds the request {@code path/type/store}, for routes that take no app. */
+    static NodeRequest storeTarget(String path, String store) {
+        return new NodeRequest(path, store.contains("/") ? store.split("/", 2) : new String[] {USUAL_TYPE, store});
     }
 
-    /** A store as commands take it, without the type that can be left out. */
-    static String shown(String store) {
+    /** Returns a store's name for display, without the default prefix {@code mysql/}. */
+    static String displayName(String store) {
         return store.startsWith(USUAL_TYPE + "/") ? store.substring(USUAL_TYPE.length() + 1) : store;
     }
 
-    /** What a check was answered, as a sentence. */
-    String sentence(Fields answer) {
+    /** Describes a check's answer in one sentence, such as "archiver must wait on main1: …". */
+    String describeAnswer(Fields answer) {
         String reason = answer.text("Reason");
         boolean isAllowed = answer.number("StatusCode", 0) == HttpURLConnection.HTTP_OK;
-        return app + (isAllowed ? " may write to " : " must wait on ") + store + ": " + why(reason, answer) + ".";
+        return app + (isAllowed ? " may write to " : " must wait on ") + store + ": " + describeReason(reason, answer)
+                + ".";
     }
 
-    private static String why(String reason, Fields answer) {
+    private static String describeReason(String reason, Fields answer) {
         String host = answer.text("Host");
         String blocking = answer.text("BlockingMetricName");
         if (!blocking.isEmpty() && !blocking.equals(answer.text("MetricName"))) {
@@ -62,7 +65,8 @@ final class JobFlags {
         }
         return switch (reason) {
             case "OK", "THRESHOLD_EXCEEDED" ->
-                host + " is at " + number(answer, "Value") + ", the threshold is " + number(answer, "Threshold");
+                host + " is at " + formatNumber(answer, "Value") + ", the threshold is "
+                        + formatNumber(answer, "Threshold");
             case "NO_SUCH_STORE" -> "there is no such store";
             case "APP_DENIED", "EXEMPT" ->
                 "a rule for " + answer.text("Rule") + (reason.equals("EXEMPT") ? " exempts it" : " refuses it")
@@ -71,7 +75,7 @@ final class JobFlags {
         };
     }
 
-    private static String number(Fields answer, String name) {
+    private static String formatNumber(Fields answer, String name) {
         Double number = answer.number(name);
         return number == null ? "?" : Words.number(number);
     }

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A throttle or a skipped host, as a node lists it. Immutable.
  *
- * @param isHost whether it is a skipped host
- * @param store the only store where it throttles the app; null for all
+ * @param isHost true for a skipped host, false for a throttled app
+ * @param store the store to which the throttle is limited; null for all stores
  * @param ratio the share of checks that is refused
- * @param endMillis since 1970; {@link #PERMANENT}, or {@link #UNREADABLE}
- * @param reason empty if nobody gave one
- * @param isOfAlert whether an alert holds the app, and nobody has said so
+ * @param endMillis the expiry in epoch milliseconds, {@link #PERMANENT} or {@link #UNREADABLE}
+ * @param reason the operator's reason; empty if none was given
+ * @param isOfAlert whether an alert, and not an operator, created the throttle
  */
 record ListedRule(
         boolean isHost,
@@ -32,15 +32,15 @@ record ListedRule(
     static final long PERMANENT = 0;
     static final long UNREADABLE = -1;
 
-    /** What is in force when nobody has set it otherwise. */
-    private static final double WHOLLY = 1;
+    /** The default throttle ratio, at which every check is refused. */
+    private static final double FULL_RATIO = 1;
 
-    /** All of a node: throttles, then skipped hosts, each sort by name. */
+    /** Fetches a node's throttles, followed by its skipped hosts. */
     static List<ListedRule> of(NodeClient node, boolean isOriginal) throws IOException {
         List<ListedRule> rules = new ArrayList<>();
         if (!isOriginal) {
-            // The lists that the original has show one rule for each app and store: that of an alert hides what an
-            // operator has said.
+            // Use /rules: /throttled-apps shows only one throttle per app and store, so that an alert's throttle would
+            // hide an operator's.
             Fields listed = node.read("/rules");
             listed.all("Throttles")
                     .forEach(rule -> rules.add(
@@ -55,19 +55,19 @@ record ListedRule(
         }
         Fields hosts = node.read("/skipped-hosts");
         for (String host : new TreeSet<>(hosts.keySet())) {
-            rules.add(new ListedRule(true, host, null, WHOLLY, millis(hosts.text(host)), "", false));
+            rules.add(new ListedRule(true, host, null, FULL_RATIO, parseExpiry(hosts.text(host)), "", false));
         }
         return rules;
     }
 
     private static ListedRule of(boolean isHost, String name, @Nullable String store, Fields rule) {
-        long end = millis(rule.text("ExpireAt"));
+        long end = parseExpiry(rule.text("ExpireAt"));
         return new ListedRule(
-                isHost, name, store, rule.number("Ratio", WHOLLY), end, rule.text("Reason"), rule.has("Alert"));
+                isHost, name, store, rule.number("Ratio", FULL_RATIO), end, rule.text("Reason"), rule.has("Alert"));
     }
 
-    /** The original writes local times with an offset. Year 1 is its word for never. */
-    private static long millis(String end) {
+    /** Parses a rule's expiry time. The original freno writes local time with an offset, and year 1 for "never". */
+    private static long parseExpiry(String end) {
         try {
             OffsetDateTime time = OffsetDateTime.parse(end);
             return time.getYear() <= 1
@@ -82,16 +82,22 @@ record ListedRule(
         return endMillis == PERMANENT;
     }
 
-    /** Whether chance decides about each check of this app; a rule for {@code batch} also governs {@code batch:archive}. */
-    boolean isByChanceFor(String app) {
+    /**
+     * Whether this throttle refuses a random share of the app's checks. A throttle on {@code batch} also covers
+     * {@code batch:archive}.
+     */
+    boolean partlyThrottles(String app) {
         String rule = AppName.folded(name);
         return !isHost
                 && ratio > 0
-                && ratio < WHOLLY
+                && ratio < FULL_RATIO
                 && (rule.equals(AppName.ALL) || (AppName.folded(app) + ":").startsWith(rule + ":"));
     }
 
-    /** The same for two rules of which a node can have only one. */
+    /**
+     * Returns the rule's identity: the host, or the app and store. Setting a rule replaces an earlier one with the same
+     * key.
+     */
     String key() {
         return isHost
                 ? "host " + name.toLowerCase(Locale.ROOT)

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** The commands that need no node: they print or write what freno knows of itself. */
+/** The commands that need no running node: {@code version}, {@code completion}, {@code schema} and {@code man}. */
 final class LocalCommands {
     private LocalCommands() {}
 
@@ -75,84 +75,93 @@ final class LocalCommands {
         int run() {
             try {
                 Files.createDirectories(directory);
-                write(Freno.commandLine());
+                writeManPages(Freno.commandLine());
                 return FINE;
             } catch (IOException e) {
                 return failed(FAILED, "cannot write to " + directory + ": " + e);
             }
         }
 
-        private void write(CommandLine command) throws IOException {
-            Files.writeString(directory.resolve(command.getCommandSpec().qualifiedName("-") + ".1"), page(command));
+        private void writeManPages(CommandLine command) throws IOException {
+            Files.writeString(
+                    directory.resolve(command.getCommandSpec().qualifiedName("-") + ".1"), renderManPage(command));
             for (CommandLine part : command.getSubcommands().values()) {
                 if (!part.getCommandSpec().usageMessage().hidden()) {
-                    write(part);
+                    writeManPages(part);
                 }
             }
         }
 
-        /** All that the help of a command says, from the same source, in the language of man. */
-        private static String page(CommandLine line) {
+        /** Renders a command's man page in roff, from the same annotations as its {@code --help}. */
+        private static String renderManPage(CommandLine line) {
             CommandSpec command = line.getCommandSpec();
             Help help = line.getHelp();
             String name = command.qualifiedName("-");
             String[] description = command.usageMessage().description();
-            StringBuilder page = new StringBuilder(".TH " + escaped(name.toUpperCase(Locale.ROOT)) + " 1\n");
-            section(page, "NAME", escaped(name) + " \\- " + escaped(description[0]));
-            section(page, "SYNOPSIS", ".nf\n" + escaped(help.synopsis(0).strip().replaceAll("(?m)^ +", "")) + "\n.fi");
-            section(
+            StringBuilder page = new StringBuilder(".TH " + escapeRoff(name.toUpperCase(Locale.ROOT)) + " 1\n");
+            appendSection(page, "NAME", escapeRoff(name) + " \\- " + escapeRoff(description[0]));
+            appendSection(
+                    page,
+                    "SYNOPSIS",
+                    ".nf\n" + escapeRoff(help.synopsis(0).strip().replaceAll("(?m)^ +", "")) + "\n.fi");
+            appendSection(
                     page,
                     "DESCRIPTION",
-                    escaped(String.join("\n\n", description)).replace("\n\n", "\n.PP\n"));
+                    escapeRoff(String.join("\n\n", description)).replace("\n\n", "\n.PP\n"));
 
             List<String> items = new ArrayList<>();
             Stream.concat(
                             command.positionalParameters().stream(),
                             command.options().stream().sorted(AS_IN_THE_HELP))
                     .filter(argument -> !argument.hidden())
-                    .forEach(argument -> items.add(argument(argument, help)));
-            section(page, "OPTIONS", String.join("\n", items));
+                    .forEach(argument -> items.add(renderArgument(argument, help)));
+            appendSection(page, "OPTIONS", String.join("\n", items));
 
             items.clear();
             for (CommandLine part : command.subcommands().values()) {
                 CommandSpec spec = part.getCommandSpec();
                 if (!spec.usageMessage().hidden()) {
                     String title = ".BR " + spec.qualifiedName("-") + " (1)";
-                    items.add(item(title, spec.usageMessage().description()));
+                    items.add(renderItem(title, spec.usageMessage().description()));
                 }
             }
-            section(page, "COMMANDS", String.join("\n", items));
+            appendSection(page, "COMMANDS", String.join("\n", items));
 
             items.clear();
-            command.usageMessage().exitCodeList().forEach((code, meaning) -> items.add(item(".B " + code, meaning)));
-            section(page, "EXIT STATUS", String.join("\n", items));
+            command.usageMessage()
+                    .exitCodeList()
+                    .forEach((code, meaning) -> items.add(renderItem(".B " + code, meaning)));
+            appendSection(page, "EXIT STATUS", String.join("\n", items));
             return page.toString();
         }
 
-        private static void section(StringBuilder page, String title, String text) {
+        private static void appendSection(StringBuilder page, String title, String text) {
             if (!text.isEmpty()) {
                 page.append(".SH ").append(title).append('\n').append(text).append('\n');
             }
         }
 
-        private static String argument(ArgSpec argument, Help help) {
+        private static String renderArgument(ArgSpec argument, Help help) {
             String label = help.parameterLabelRenderer()
                     .renderParameterLabel(argument, Help.Ansi.OFF, List.of())
                     .toString();
             return switch (argument) {
                 case OptionSpec option ->
-                    item(".B " + escaped(String.join(", ", option.names()) + label), option.description());
-                case PositionalParamSpec parameter -> item(".I " + escaped(label), parameter.description());
+                    renderItem(".B " + escapeRoff(String.join(", ", option.names()) + label), option.description());
+                case PositionalParamSpec parameter -> renderItem(".I " + escapeRoff(label), parameter.description());
                 default -> "";
             };
         }
 
-        private static String item(String title, String... description) {
-            return ".TP\n" + title + "\n" + escaped(String.join(" ", description));
+        private static String renderItem(String title, String... description) {
+            return ".TP\n" + title + "\n" + escapeRoff(String.join(" ", description));
         }
 
-        /** What begins a line with a dot or an apostrophe would be an order to man; dashes are to be copied. */
-        private static String escaped(String text) {
+        /**
+         * Escapes text for roff, where a leading dot or apostrophe starts a request, and a plain dash may become a
+         * hyphen.
+         */
+        private static String escapeRoff(String text) {
             return text.replace("%n", "")
                     .replace("\\", "\\e")
                     .replace("-", "\\-")

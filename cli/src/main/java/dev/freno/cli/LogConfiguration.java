@@ -18,8 +18,8 @@ import java.util.Map;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is logged, and how. In code, because reading it from a file takes an XML parser and 480 more classes. {@code
- * -Dlogback.configurationFile} names a file that takes its place. Public for Logback.
+ * Configures Logback in code, because reading logback.xml would load an XML parser and 480 more classes. A file named
+ * by {@code -Dlogback.configurationFile} replaces this configuration. Public so that Logback can load it.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_TOP_PRIORITY)
 public final class LogConfiguration extends ContextAwareBase implements Configurator {
@@ -27,20 +27,20 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
     private static final int QUEUED_LINES = 1024;
 
     private static final Map<String, Level> LEVELS = Map.of(
-            // Ratis, gRPC and Netty tell every step of theirs at INFO.
+            // Ratis, gRPC and Netty log too much at INFO.
             Logger.ROOT_LOGGER_NAME,
             Level.WARN,
             "dev.freno",
             Level.INFO,
-            // It warns of each odd answer each time; freno says once what becomes of a look-up.
+            // dnsjava warns about every unusual DNS response. freno logs the result of a lookup itself, once.
             "org.xbill.DNS",
             Level.ERROR,
-            // It speaks only where an event loop has ended with something under way, as it does when a node stops.
+            // Netty logs this only if an event loop stops with pending work, which is normal during shutdown.
             "io.netty.util.concurrent.DefaultPromise.rejectedExecution",
             Level.OFF);
 
-    /** Leaves out the noise of libraries, unless they are debugged. */
-    private static final class WithoutNoise extends Filter<ILoggingEvent> {
+    /** Drops the raft library's expected warnings and errors, unless {@code --debug} is set. */
+    private static final class RaftNoiseFilter extends Filter<ILoggingEvent> {
         @Override
         public FilterReply decide(ILoggingEvent event) {
             boolean isError = event.getLevel().isGreaterOrEqual(Level.ERROR);
@@ -71,14 +71,15 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
         console.setEncoder(lines);
         console.start();
 
-        // Whoever reads the log may stop reading, and an event loop must not wait: lines are lost then, and no checks.
+        // Log asynchronously: if standard error blocks, lines are dropped instead of stalling the threads that answer
+        // checks.
         AsyncAppender queue = new AsyncAppender();
         queue.setContext(logging);
         queue.setName("log");
         queue.setQueueSize(QUEUED_LINES);
         queue.setDiscardingThreshold(0);
         queue.setNeverBlock(true);
-        queue.addFilter(new WithoutNoise());
+        queue.addFilter(new RaftNoiseFilter());
         queue.addAppender(console);
         queue.start();
 

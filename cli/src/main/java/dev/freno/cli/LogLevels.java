@@ -6,46 +6,49 @@ import ch.qos.logback.classic.LoggerContext;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** How much is logged. What comes from libraries stays at warnings unless somebody debugs. */
+/** Sets the log levels for {@code --quiet} and {@code --debug}. By default, libraries log only warnings and errors. */
 public final class LogLevels {
-    private static final String OURS = "dev.freno";
+    private static final String FRENO_LOGGER = "dev.freno";
 
     private static volatile boolean isUsed;
 
     private LogLevels() {}
 
-    /** Routes java.util.logging, which gRPC uses, to the same place as everything else. */
-    static void bridge() {
+    /** Routes java.util.logging, which gRPC uses, to SLF4J. */
+    static void bridgeJavaUtilLogging() {
         isUsed = true;
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
     }
 
     public static void quiet() {
-        bridge();
-        set(OURS, Level.ERROR);
-        set(org.slf4j.Logger.ROOT_LOGGER_NAME, Level.ERROR);
+        bridgeJavaUtilLogging();
+        setLoggerLevel(FRENO_LOGGER, Level.ERROR);
+        setLoggerLevel(org.slf4j.Logger.ROOT_LOGGER_NAME, Level.ERROR);
     }
 
     static void normal() {
-        bridge();
-        set(OURS, Level.INFO);
+        bridgeJavaUtilLogging();
+        setLoggerLevel(FRENO_LOGGER, Level.INFO);
     }
 
     static void debug() {
-        bridge();
-        set(OURS, Level.DEBUG);
-        set(org.slf4j.Logger.ROOT_LOGGER_NAME, Level.INFO);
+        bridgeJavaUtilLogging();
+        setLoggerLevel(FRENO_LOGGER, Level.DEBUG);
+        setLoggerLevel(org.slf4j.Logger.ROOT_LOGGER_NAME, Level.INFO);
     }
 
-    /** Writes out what is still queued, for a second at most, and ends logging. Where nothing logs, none of it is begun for that. */
+    /**
+     * Flushes queued log lines for at most a second, and stops Logback. Does not initialize Logback if it was never
+     * used.
+     */
     static void end() {
         if (isUsed && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.stop();
         }
     }
 
-    private static void set(String logger, Level level) {
+    private static void setLoggerLevel(String logger, Level level) {
         if (LoggerFactory.getLogger(logger) instanceof Logger logback) {
             logback.setLevel(level);
         }

@@ -15,35 +15,38 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes messages and exceptions to the log as {@link PlainText}: what clients and databases send can neither add a line nor control the
- * reader's terminal. Stack traces keep their lines.
+ * Sanitizes log messages and exception messages with {@link PlainText}, so that text from clients and databases cannot
+ * forge log lines or control the reader's terminal. Stack traces keep their line breaks.
  */
 final class LogText {
     private LogText() {}
 
-    /** Gives the usual words of Logback's patterns this meaning, for every layout that is made from now on, also by a user's own file. */
+    /**
+     * Replaces Logback's converters for {@code %msg}, {@code %ex} and their aliases with sanitizing ones. This affects
+     * every layout created afterwards, including those in a user's logback.xml.
+     */
     static void install() {
-        define(Message::new, "m", "msg", "message");
-        define(Failure::new, "ex", "exception", "throwable");
-        define(FailureWithPackages::new, "xEx", "xException", "xThrowable");
-        define(RootCauseFirst::new, "rEx", "rootException");
+        registerConverter(PlainMessageConverter::new, "m", "msg", "message");
+        registerConverter(PlainThrowableConverter::new, "ex", "exception", "throwable");
+        registerConverter(FailureWithPackages::new, "xEx", "xException", "xThrowable");
+        registerConverter(RootCauseFirst::new, "rEx", "rootException");
     }
 
     @SuppressWarnings("rawtypes") // as Logback declares the map
-    private static void define(Supplier<DynamicConverter> converter, String... words) {
+    private static void registerConverter(Supplier<DynamicConverter> converter, String... words) {
         for (String word : words) {
             PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put(word, converter);
         }
     }
 
-    private static final class Message extends MessageConverter {
+    private static final class PlainMessageConverter extends MessageConverter {
         @Override
         public String convert(ILoggingEvent event) {
             return PlainText.line(super.convert(event));
         }
     }
 
-    private static final class Failure extends ThrowableProxyConverter {
+    private static final class PlainThrowableConverter extends ThrowableProxyConverter {
         @Override
         protected String throwableProxyToString(IThrowableProxy failure) {
             return super.throwableProxyToString(new PlainFailure(failure));
@@ -64,7 +67,7 @@ final class LogText {
         }
     }
 
-    /** An exception whose message is one line, as are those of its causes. */
+    /** Wraps a logged exception so that its message, and the messages of its causes, are each a single line. */
     private record PlainFailure(IThrowableProxy failure) implements IThrowableProxy {
         private static @Nullable String plain(@Nullable String message) {
             return message == null ? null : PlainText.line(message);

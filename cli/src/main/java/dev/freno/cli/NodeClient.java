@@ -22,19 +22,20 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a node, or one of several of a group: whichever answers first is asked from then on. For one thread, which it blocks.
+ * A blocking HTTP client for one or more freno nodes. It fails over to the next address, and stays with the node that
+ * answers. Not thread-safe.
  */
 final class NodeClient {
-    /** How long a node may take that has nothing to wait for: a group can need some seconds for a command. */
-    private static final Duration PATIENCE = Duration.ofSeconds(6);
+    /** The default request timeout. It allows for a group that needs a few seconds to commit a command. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(6);
 
-    /** The same for a check: a job that runs meanwhile may write although it must not. */
-    private static final Duration CHECK_PATIENCE = Duration.ofSeconds(2);
+    /** The timeout for checks. It is short, because a running job keeps writing while its check is unanswered. */
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
     private static final int MAX_BYTES = 64 * 1024 * 1024;
 
-    /** What the JDK says of a server that closes the connection instead of an answer. */
+    /** The JDK's exception messages for a server that closes the connection without a response. */
     private static final Set<String> CLOSED = Set.of("Unexpected end of file from server", "Connection reset");
 
     private final List<String> bases;
@@ -44,12 +45,12 @@ final class NodeClient {
     private int current;
 
     /**
-     * Connects to nobody yet.
+     * Creates a client without connecting.
      *
-     * @param bases what the URLs of each node begin with, without a slash at the end; one or more
-     * @param authorization the header that says who asks; null for nobody
-     * @param tls prepares connections by TLS
-     * @param origin where the addresses are from, to follow them in a sentence; may be empty
+     * @param bases the base URL of each node, without a trailing slash; at least one
+     * @param authorization the {@code Authorization} header; null for anonymous requests
+     * @param tls configures each HTTPS connection
+     * @param origin a phrase for error messages that says where the addresses came from; may be empty
      */
     NodeClient(List<String> bases, @Nullable String authorization, Consumer<HttpsURLConnection> tls, String origin) {
         this.bases = List.copyOf(bases);
@@ -59,14 +60,16 @@ final class NodeClient {
     }
 
     /**
-     * What a node has answered.
+     * A node's HTTP response.
      *
-     * @param httpStatus of HTTP
-     * @param body a JSON object, as it was sent
-     * @param fields the same
+     * @param body the JSON text as received
+     * @param fields the parsed body
      */
     record NodeAnswer(int httpStatus, String body, Fields fields) {
-        /** The status that the answer is about, which an explanation has in its body: 200 only if both are. */
+        /**
+         * Returns the HTTP status, or the body's {@code StatusCode} if HTTP reports 200, as {@code /explain} does for a
+         * refused app.
+         */
         int status() {
             return httpStatus == 200 ? (int) fields.number("StatusCode", 200) : httpStatus;
         }
@@ -76,7 +79,7 @@ final class NodeClient {
         }
     }
 
-    /** No freno node has answered. The message is a sentence without a full stop that names the address. */
+    /** Thrown if no freno node answers. The message names the addresses that were tried, and has no final full stop. */
     static final class NoAnswerException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -85,7 +88,7 @@ final class NodeClient {
         }
     }
 
-    /** A node has answered, but does not tell what it was asked for. */
+    /** Thrown if a node answers with an HTTP error status instead of the requested data. */
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -101,7 +104,7 @@ final class NodeClient {
         }
     }
 
-    /** What is there at once, unless the node refuses. */
+    /** Sends a GET request and returns the parsed body. Throws unless the HTTP status is 200. */
     Fields read(String target) throws NoAnswerException, RefusedException {
         NodeAnswer answer = get(target);
         if (answer.httpStatus() != 200) {
@@ -110,23 +113,23 @@ final class NodeClient {
         return answer.fields();
     }
 
-    /** Asks for something that is there at once. */
+    /** Sends a GET request, and returns the response whatever its HTTP status. */
     NodeAnswer get(String target) throws NoAnswerException {
         return ask("GET", target, Duration.ZERO);
     }
 
     /**
-     * Asks, of several nodes the next one where one does not answer.
+     * Sends a request, and tries the next node if one does not answer.
      *
      * @param method GET, POST or DELETE
-     * @param target path and query
-     * @param wait for how long the node is asked to wait before it answers
+     * @param target the path and query
+     * @param wait how long the node may hold the request; added to the timeout
      */
     NodeAnswer ask(String method, String target, Duration wait) throws NoAnswerException {
-        return any(base -> {
+        return callFirstAvailable(base -> {
             HttpURLConnection connection = connect(base, method, target, limit(target, wait));
             int status = connection.getResponseCode();
-            try (InputStream body = body(connection)) {
+            try (InputStream body = openBody(connection)) {
                 String text = new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
                 Fields fields = Fields.of(text);
                 if (fields == null || (target.startsWith("/check/") && !fields.has("StatusCode"))) {
@@ -141,27 +144,28 @@ final class NodeClient {
     }
 
     static Duration limit(String target, Duration wait) {
-        return wait.plus(target.startsWith("/check/") ? CHECK_PATIENCE : PATIENCE);
+        return wait.plus(target.startsWith("/check/") ? CHECK_TIMEOUT : REQUEST_TIMEOUT);
     }
 
-    /** Asks another node from now on, if there are several. */
-    void askNext() {
+    /** Switches to the next node's address for later requests. */
+    void switchToNextNode() {
         current = (current + 1) % bases.size();
     }
 
-    /** The status of HTTP alone. */
+    /** Sends a HEAD request and returns the HTTP status. */
     int status(String target) throws NoAnswerException {
-        return any(base -> connect(base, "HEAD", target, PATIENCE).getResponseCode());
+        return callFirstAvailable(
+                base -> connect(base, "HEAD", target, REQUEST_TIMEOUT).getResponseCode());
     }
 
     /**
-     * An answer that goes on for as long as somebody reads.
+     * Opens a streaming response, such as server-sent events.
      *
-     * @param silence after this time without a word, reading fails
-     * @return its body; closing it ends the connection
+     * @param silence the read timeout
+     * @return the response body; closing it disconnects
      */
     InputStream follow(String target, Duration silence) throws NoAnswerException {
-        return any(base -> {
+        return callFirstAvailable(base -> {
             HttpURLConnection connection = connect(base, "GET", target, silence);
             int status = connection.getResponseCode();
             if (status != HttpURLConnection.HTTP_OK) {
@@ -176,35 +180,35 @@ final class NodeClient {
         });
     }
 
-    private interface Question<T> {
+    private interface NodeCall<T> {
         T ask(String base) throws IOException;
     }
 
-    private <T> T any(Question<T> question) throws NoAnswerException {
+    private <T> T callFirstAvailable(NodeCall<T> call) throws NoAnswerException {
         List<String> failures = new ArrayList<>();
         for (int tried = 0; tried < bases.size(); tried++) {
             String base = bases.get(current);
             try {
-                return question.ask(base);
+                return call.ask(base);
             } catch (IOException e) {
-                failures.add(base + " (" + why(base, e) + ")");
-                askNext();
+                failures.add(base + " (" + describeFailure(base, e) + ")");
+                switchToNextNode();
             }
         }
         throw new NoAnswerException("no freno node answers at " + String.join(", nor at ", failures) + origin);
     }
 
-    private static String why(String base, IOException failure) {
+    private static String describeFailure(String base, IOException failure) {
         return switch (failure) {
             case ConnectException _ -> "nothing listens there";
             case UnknownHostException _ -> "there is no such host";
             case SocketTimeoutException _ -> "it takes too long";
             case SSLException _ -> {
-                Throwable cause = deepest(failure);
+                Throwable cause = rootCause(failure);
                 yield (cause instanceof GeneralSecurityException ? "its certificate is not trusted: " : "TLS failed: ")
                         + cause.getMessage();
             }
-            // So ends a request without TLS where the node expects that.
+            // A node that expects TLS closes the connection when it receives plain HTTP.
             case SocketException _
             when base.startsWith("http:") && CLOSED.contains(failure.getMessage()) ->
                 failure.getMessage() + "; does it need https?";
@@ -212,9 +216,9 @@ final class NodeClient {
         };
     }
 
-    private static Throwable deepest(Throwable failure) {
+    private static Throwable rootCause(Throwable failure) {
         Throwable cause = failure.getCause();
-        return cause == null ? failure : deepest(cause);
+        return cause == null ? failure : rootCause(cause);
     }
 
     private HttpURLConnection connect(String base, String method, String target, Duration limit) throws IOException {
@@ -233,7 +237,7 @@ final class NodeClient {
         return connection;
     }
 
-    private static InputStream body(HttpURLConnection connection) throws IOException {
+    private static InputStream openBody(HttpURLConnection connection) throws IOException {
         InputStream error = connection.getErrorStream();
         return error == null ? connection.getInputStream() : error;
     }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** What all commands have that ask a running node: where it is, who asks, and what exit codes mean. */
+/** The base of commands that send requests to a running node. It handles the address, the login and the exit codes. */
 @Command(
         sortOptions = false,
         abbreviateSynopsis = true,
@@ -31,28 +31,28 @@ abstract class NodeCommand extends FrenoCommand {
         } catch (NoAnswerException e) {
             return failed(NO_ANSWER, e.getMessage() + advice());
         } catch (RefusedException e) {
-            return failed(outcome(e.answer()), refusal(e.answer()));
-        } catch (Target.NameException e) {
+            return failed(exitCodeFor(e.answer()), describeRefusal(e.answer()));
+        } catch (NodeRequest.NameException e) {
             return failed(MISUSED, String.valueOf(e.getMessage()));
         }
     }
 
     abstract int run(NodeClient node) throws IOException, InterruptedException;
 
-    /** What helps where no node answers. */
+    /** Returns the advice that is appended to the error "no freno node answers". */
     String advice() {
         return ". --server or $FRENO_URL names another";
     }
 
-    /** A second node, which is named by a flag of this command. */
-    final NodeClient other(String flag, String url) {
+    /** Returns a client for a second node, whose URL comes from a flag such as {@code --with} or {@code --from}. */
+    final NodeClient otherNode(String flag, String url) {
         return server.other(spec.commandLine(), flag, url);
     }
 
     /**
-     * What a second node reports about its group.
+     * Fetches {@code /consensus/status} from a second node.
      *
-     * @param flag of this command, which names that node; its URL has the only login that the node gets
+     * @param flag the flag with that node's URL, named in the error if the URL lacks a valid login
      */
     final Fields groupOf(NodeClient other, String flag) throws NoAnswerException, RefusedException {
         try {
@@ -69,8 +69,8 @@ abstract class NodeCommand extends FrenoCommand {
         }
     }
 
-    /** Why a node has not done something; where it wants a login, also how to give one. */
-    static String refusal(NodeAnswer answer) {
+    /** Returns the node's error message, with a hint on how to log in if the node requires a login. */
+    static String describeRefusal(NodeAnswer answer) {
         String message = PlainText.line(answer.fields().text("Message"));
         if (answer.httpStatus() != 401 || !message.startsWith("log in")) {
             return message;
@@ -79,8 +79,8 @@ abstract class NodeCommand extends FrenoCommand {
                 + (message.endsWith("observe") ? ", and root on the node's own machine needs only --config FILE" : "");
     }
 
-    /** The exit code that tells of an answer. */
-    static int outcome(NodeAnswer answer) {
+    /** Maps the status of a node's answer to the command's exit code. */
+    static int exitCodeFor(NodeAnswer answer) {
         return switch (answer.status()) {
             case 200 -> FINE;
             case 400, 401, 403 -> MISUSED;
@@ -88,42 +88,42 @@ abstract class NodeCommand extends FrenoCommand {
         };
     }
 
-    /** A command that is one request, and shows what the node answers. */
+    /** A command that sends one request to a node, and prints the answer as text or JSON. */
     abstract static class Request extends NodeCommand {
         @Option(names = "--json", order = 50, description = "Print the node's answer as JSON.")
         private boolean json;
 
-        abstract Target target();
+        abstract NodeRequest target();
 
-        /** The same, if the node has to be asked first what to ask for. */
-        Target target(NodeClient node) throws IOException {
+        /** Returns the request to send. Commands override this if they must query the node to build the request. */
+        NodeRequest target(NodeClient node) throws IOException {
             return target();
         }
 
-        /** Prints what a person wants to know of it. */
+        /** Prints the node's answer in human-readable form. */
         abstract void show(Fields answer, PrintWriter out);
 
-        /** Prints what another question to the node tells, if it needs one. */
+        /** Prints additional output that needs a further request to the node. Does nothing by default. */
         void showMore(NodeClient node, PrintWriter out) throws NoAnswerException {}
 
-        /** Whether it has what {@link #show} needs, and not only says why not. */
-        boolean isTold(NodeAnswer answer) {
+        /** Whether the answer contains the data that {@link #show} prints, and not just an error message. */
+        boolean hasPrintableResult(NodeAnswer answer) {
             return answer.httpStatus() == 200;
         }
 
         @Override
         final int run(NodeClient node) throws IOException {
-            Target target = target(node);
+            NodeRequest target = target(node);
             NodeAnswer answer = node.ask(target.method, target.toString(), Duration.ZERO);
             if (json) {
                 programOut().print(answer.body());
-            } else if (isTold(answer)) {
+            } else if (hasPrintableResult(answer)) {
                 show(answer.fields(), out());
                 showMore(node, out());
             } else {
                 throw new RefusedException(answer);
             }
-            return outcome(answer);
+            return exitCodeFor(answer);
         }
     }
 }

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which node is meant, by its configuration and its place in the group: for the node itself and for those who ask it. */
+/**
+ * The flags that select a node's configuration file and raft addresses, for {@code freno serve} and
+ * {@code freno group}.
+ */
 final class NodeFlags {
     static final String CONFIG =
             "Configuration file of the node (default: /etc/freno.conf.json, then conf/freno.conf.json, whose keys"
@@ -30,7 +33,9 @@ final class NodeFlags {
             description = "All nodes of the group, with commas between them; overrides RaftNodes.")
     @Nullable String raftNodes;
 
-    /** Whether a flag or a file names the node; else all of it is a default. */
+    /**
+     * Whether a raft flag is given or a configuration file exists. Otherwise all of the node's settings are defaults.
+     */
     boolean isGiven() {
         return raftBind != null
                 || raftNodes != null

@@ -23,51 +23,60 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the node on this machine is: as it has written down itself, else by its configuration, else where nodes usually are. What
- * the user of a command may not read is passed over.
+ * The address of the node on this machine. It comes from the file that the node writes into its data directory, or else
+ * from the configuration, or else from the default ports. Unreadable files are skipped.
  *
- * @param urls what URLs begin with, one or more
- * @param origin who says so, to follow the addresses in a sentence
- * @param token that may observe; null where the node lets only others read it
- * @param web how it serves, as far as that is known
+ * @param urls the base URLs to try; at least one
+ * @param origin a phrase for error messages that says where the URLs came from
+ * @param token the node's local token of level observe; null if this user cannot read it
+ * @param web the node's HTTP and TLS settings, as far as they are known
  */
 record OwnNode(List<String> urls, String origin, @Nullable String token, WebSettings web) {
-    /** Of the package and of what {@code config init} writes, and that of a configuration that names none. */
+    /**
+     * The default URLs: port 9777 is used by the package and {@code freno config init}, 8087 is the default of
+     * {@code ListenPort}.
+     */
     private static final List<String> USUAL = List.of("http://localhost:9777", "http://localhost:8087");
 
-    /** A service without {@code RaftDataDir} keeps its state in its user's home, which is the directory that root looks in. */
-    private static final String IN_ITS_HOME = ".local/state/freno";
+    /**
+     * The state directory relative to the service user's home, used without {@code RaftDataDir}. That home is root's
+     * state directory, so commands run by root also search this subdirectory.
+     */
+    private static final String STATE_DIRECTORY_IN_HOME = ".local/state/freno";
 
     static OwnNode of(ConfigSources sources) {
         LocalSettings settings = ConfigLoader.local(sources, Configurations.variables());
         Path directory = settings.dataDirectory();
-        LocalAccess access = directory == null ? null : access(directory);
-        if (access != null && isHere(access.url())) {
+        LocalAccess access = directory == null ? null : readLocalAccess(directory);
+        if (access != null && isLocalUrl(access.url())) {
             return new OwnNode(List.of(access.url()), ", where it has last listened", access.token(), settings.web());
         }
         if (settings.file() == null || settings.port() == 0) {
-            return usual(
+            return atDefaultPorts(
                     settings.unreadable() == null
                             ? "no configuration on this machine names a port"
                             : settings.unreadable().place().source() + " may name another port, and cannot be read");
         }
         String url = settings.web().localUrl(settings.port());
-        return isHere(url)
+        return isLocalUrl(url)
                 ? new OwnNode(List.of(url), ", which " + settings.file() + " names", null, settings.web())
-                : usual(settings.file() + " names " + url + ", which is not on this machine");
+                : atDefaultPorts(settings.file() + " names " + url + ", which is not on this machine");
     }
 
-    private static @Nullable LocalAccess access(Path directory) {
+    private static @Nullable LocalAccess readLocalAccess(Path directory) {
         LocalAccess access = LocalAccess.read(directory);
-        return access == null ? LocalAccess.read(directory.resolve(IN_ITS_HOME)) : access;
+        return access == null ? LocalAccess.read(directory.resolve(STATE_DIRECTORY_IN_HOME)) : access;
     }
 
-    private static OwnNode usual(String why) {
+    private static OwnNode atDefaultPorts(String why) {
         return new OwnNode(USUAL, ": " + why, null, WebSettings.DEFAULT);
     }
 
-    /** A configuration that lies around must not have somebody's login sent to another machine. */
-    private static boolean isHere(String url) {
+    /**
+     * Whether the URL points to this machine. A stray configuration file must not send the user's login to another
+     * host.
+     */
+    private static boolean isLocalUrl(String url) {
         try {
             String host = URI.create(url).getHost();
             if (host == null || host.equals("localhost")) {
@@ -80,33 +89,36 @@ record OwnNode(List<String> urls, String origin, @Nullable String token, WebSett
         }
     }
 
-    /** The same node at another port. */
+    /** Returns a copy that addresses the local node at another HTTP port. */
     OwnNode at(int port) {
         return new OwnNode(List.of(web.localUrl(port)), "", token, web);
     }
 
-    /** Whether the node itself has said where it is, and lets this user look. */
+    /** Whether this user could read the address and token that the local node has written to its data directory. */
     boolean isKnown() {
         return token != null;
     }
 
     /**
-     * Connects to nobody yet.
+     * Creates a client for the local node, without connecting.
      *
-     * @param authorization the header that says who asks; null for nobody else than the user of this machine
+     * @param authorization the {@code Authorization} header; null to use the node's local token, if there is one
      */
     NodeClient client(@Nullable String authorization) {
-        return client(authorization, believing(web.tls()));
+        return client(authorization, trustOwnCertificate(web.tls()));
     }
 
-    /** The same with another way to know its certificate. */
+    /** Creates a client for the local node with custom TLS settings, such as those of {@code --ca-file}. */
     NodeClient client(@Nullable String authorization, Consumer<HttpsURLConnection> tls) {
         String own = token == null ? null : "Bearer " + token;
         return new NodeClient(urls, authorization == null ? own : authorization, tls, origin);
     }
 
-    /** It is known by its certificate, which need not name this machine. Where clients need certificates, the node's own may do. */
-    private static Consumer<HttpsURLConnection> believing(@Nullable WebTls tls) {
+    /**
+     * Trusts the local node's own certificate, without verifying the host name. If the node requires client
+     * certificates, the node's certificate is also presented as the client's.
+     */
+    private static Consumer<HttpsURLConnection> trustOwnCertificate(@Nullable WebTls tls) {
         if (tls == null) {
             return _ -> {};
         }

@@ -22,11 +22,11 @@ import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists what an installed freno consists of besides its own code: for programs as CycloneDX, for people as a text with the licences. Maven
- * knows the libraries; the Java runtime, and what the page brings along, are added here. For packaging only.
+ * Generates the list of third-party components during packaging, as a CycloneDX SBOM and as a text with the licences.
+ * Maven supplies the libraries; this class adds the Java runtime and the web page's files.
  */
 final class Parts {
-    /** Each lets anybody pass a part on as it came, beside code under the Apache License. */
+    /** The licences that allow redistributing an unchanged component together with Apache-licensed code. */
     private static final Set<String> FINE = Set.of(
             "Apache-2.0",
             "BSD-2-Clause",
@@ -47,10 +47,10 @@ final class Parts {
     private final Path libraries;
 
     /**
-     * Of a program.
+     * Adds the web page's files and the Java runtime to Maven's list of components.
      *
-     * @param bom what Maven knows, with the texts of licences
-     * @param libraries has the jars
+     * @param bom the CycloneDX document from Maven, including licence texts
+     * @param libraries the directory of the jars
      */
     Parts(Fields bom, Path libraries) throws IOException {
         this.bom = bom;
@@ -74,7 +74,10 @@ final class Parts {
         return found;
     }
 
-    /** Writes {@code THIRD-PARTY.txt} and {@code share/sbom.cdx.json} into the directory of a program, by the list that Maven has made. */
+    /**
+     * Writes {@code THIRD-PARTY.txt} and {@code share/sbom.cdx.json}. The arguments are Maven's SBOM and the package
+     * directory.
+     */
     public static void main(String[] args) throws IOException {
         Path program = Path.of(args[1]);
         Parts parts = new Parts(Fields.parse(Files.readAllBytes(Path.of(args[0]))), program.resolve("lib"));
@@ -98,7 +101,7 @@ final class Parts {
         return (group.isEmpty() ? "" : group + ":") + part.text("name") + " " + part.text("version");
     }
 
-    /** Those that its owner offers; any of them may be chosen. */
+    /** Returns the alternative licences under which a component is offered. */
     private static List<String> licences(Fields part) {
         return part.all("licenses").stream()
                 .map(one -> one.text("expression")
@@ -107,7 +110,7 @@ final class Parts {
                 .toList();
     }
 
-    /** The parts that must not be in a package, or whose licence has to be looked at first. */
+    /** Returns an error message for each component that has no licence from the approved list. */
     List<String> problems() {
         List<String> problems = new ArrayList<>();
         for (Fields part : ofOthers()) {
@@ -153,7 +156,10 @@ final class Parts {
         return all.toString();
     }
 
-    /** As it comes with the part; null where it is in {@code LICENSE}, or lies in the directory of the runtime. */
+    /**
+     * Returns a component's licence text; null for Apache-2.0 and the Java runtime, whose texts the package already
+     * has.
+     */
     private @Nullable String licenceText(Fields part) throws IOException {
         if (licences(part).contains("Apache-2.0") || part.text("type").equals("platform")) {
             return null;
@@ -181,7 +187,7 @@ final class Parts {
         return new String(Base64.getMimeDecoder().decode(usual), StandardCharsets.UTF_8);
     }
 
-    /** Without the texts of licences, which are many times as long. */
+    /** Returns the SBOM as JSON, without the licence texts, which would multiply its size. */
     String json() {
         List<Fields> parts = new ArrayList<>(bom.all("components"));
         parts.add(bom.fields("metadata").fields("component"));

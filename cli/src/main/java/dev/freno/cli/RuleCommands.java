@@ -11,24 +11,30 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** The commands that change what apps may do, and which hosts count. */
+/** The commands that set and remove rules: throttles, exemptions and skipped hosts. */
 final class RuleCommands {
     private RuleCommands() {}
 
-    /** What all of them have: the node says what it has done. What is null, the node decides. */
-    abstract static class Change extends Request {
+    /**
+     * The base of commands that set or remove a rule and print the node's confirmation. Omitted options get the node's
+     * defaults.
+     */
+    abstract static class RuleCommand extends Request {
         @Option(names = "--reason", paramLabel = "TEXT", description = "Reason, shown by freno events and the page.")
         private @Nullable String reason;
 
-        final Target target(String method, String path, String name, @Nullable Duration time) {
-            return new Target(path, name)
-                    .by(method)
-                    .with("ttlMinutes", time == null ? null : minutes(time))
+        final NodeRequest target(String method, String path, String name, @Nullable Duration time) {
+            return new NodeRequest(path, name)
+                    .withMethod(method)
+                    .with("ttlMinutes", time == null ? null : roundUpToMinutes(time))
                     .with("reason", reason);
         }
 
-        /** Rounds up to whole minutes, as the node has them. Less than a second is a slip, and 0 would mean no end. */
-        private long minutes(Duration time) {
+        /**
+         * Rounds {@code --for} up to whole minutes, the node's unit. A time below one second is rejected as a typo; 0
+         * means no expiry.
+         */
+        private long roundUpToMinutes(Duration time) {
             long millis = time.toMillis();
             if (millis > 0 && time.toSeconds() == 0) {
                 throw new ParameterException(
@@ -48,16 +54,19 @@ final class RuleCommands {
         }
     }
 
-    /** A command about a host. */
-    abstract static class OfHost extends Change {
-        /** Here, too, a store has no type: {@code db1@postgresql/orders} is {@code db1@orders}. */
-        final Target target(String method, String host, @Nullable Duration time) {
+    /** The base of {@code freno skip-host} and {@code freno recover-host}. */
+    abstract static class HostRuleCommand extends RuleCommand {
+        /**
+         * Builds the {@code /skip-host} request, without the store's type: {@code db1@postgresql/orders} becomes
+         * {@code db1@orders}.
+         */
+        final NodeRequest target(String method, String host, @Nullable Duration time) {
             return target(method, "/skip-host", host.replaceFirst("@[^/]*/", "@"), time);
         }
     }
 
-    /** A command about an app, on all stores or on one. */
-    abstract static class OfApp extends Change {
+    /** The base of commands that throttle or exempt an app, on all stores or on one. */
+    abstract static class AppRuleCommand extends RuleCommand {
         @Parameters(
                 paramLabel = "APP",
                 description =
@@ -70,20 +79,23 @@ final class RuleCommands {
                 description = "Only on this store.")
         private @Nullable String store;
 
-        /** Here a store has no type. */
-        final Target target(String method, String path, @Nullable Duration time) {
+        /**
+         * Builds the request for an app's rule. The store's type is removed, because rules name stores without a type.
+         */
+        final NodeRequest target(String method, String path, @Nullable Duration time) {
             String name = store == null ? null : store.substring(store.indexOf('/') + 1);
             if (name != null
                     && name.isBlank()) { // as of a script whose variable is not set; the node would take it for all
-                // stores
-                throw new Target.NameException("");
+                // An empty --store often comes from an unset shell variable. The node would apply the rule to all
+                // stores.
+                throw new NodeRequest.NameException("");
             }
             return target(method, path, app, time).with("store_name", name);
         }
     }
 
     @Command(description = "Hold an app: refuse all of its checks, or a share.")
-    static final class Throttle extends OfApp {
+    static final class Throttle extends AppRuleCommand {
         @Option(
                 names = "--for",
                 paramLabel = "TIME",
@@ -97,23 +109,25 @@ final class RuleCommands {
                 description = "Share of its checks to refuse, from 0 to 1 (default: 1).")
         private @Nullable String ratio;
 
-        /** If only a time is sent, the node keeps the share of a throttle in force, and the app might go on. */
+        /**
+         * Sends ratio 1 if only {@code --for} is given. Otherwise an existing partial throttle would keep its ratio.
+         */
         @Override
-        Target target() {
+        NodeRequest target() {
             return target("POST", "/throttle-app", time).with("ratio", ratio == null && time != null ? "1" : ratio);
         }
     }
 
     @Command(description = "End a throttle.")
-    static final class Unthrottle extends OfApp {
+    static final class Unthrottle extends AppRuleCommand {
         @Override
-        Target target() {
+        NodeRequest target() {
             return target("DELETE", "/throttle-app", null);
         }
     }
 
     @Command(description = {"Let an app write although a store is behind.", "All other apps keep waiting."})
-    static final class Exempt extends OfApp {
+    static final class Exempt extends AppRuleCommand {
         @Option(
                 names = "--for",
                 paramLabel = "TIME",
@@ -121,21 +135,21 @@ final class RuleCommands {
         private @Nullable Duration time;
 
         @Override
-        Target target() {
+        NodeRequest target() {
             return target("POST", "/exempt-app", time);
         }
     }
 
     @Command(description = "End an exemption.")
-    static final class Unexempt extends OfApp {
+    static final class Unexempt extends AppRuleCommand {
         @Override
-        Target target() {
+        NodeRequest target() {
             return target("DELETE", "/exempt-app", null);
         }
     }
 
     @Command(description = "Leave out a host, for example during maintenance.")
-    static final class SkipHost extends OfHost {
+    static final class SkipHost extends HostRuleCommand {
         @Parameters(
                 paramLabel = "HOST",
                 description = "Host, or HOST:PORT; HOST@STORE leaves it out of one store only.")
@@ -145,18 +159,18 @@ final class RuleCommands {
         private @Nullable Duration time;
 
         @Override
-        Target target() {
+        NodeRequest target() {
             return target("POST", host, time);
         }
     }
 
     @Command(description = "Include a skipped host again.")
-    static final class RecoverHost extends OfHost {
+    static final class RecoverHost extends HostRuleCommand {
         @Parameters(paramLabel = "HOST", description = "Host, as it was skipped.")
         private String host = "";
 
         @Override
-        Target target() {
+        NodeRequest target() {
             return target("DELETE", host, null);
         }
     }

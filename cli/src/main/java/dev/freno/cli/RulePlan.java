@@ -13,125 +13,136 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what to take over of another node's rules. Asks nobody, and changes nothing.
+ * Decides which throttles and skipped hosts {@code freno import-rules} copies from another node. Performs no I/O.
  *
- * @param isOriginal whether the rules come from the original, where some mean something else
- * @param replaces whether rules that are here give way to those of the same app or host
- * @param now milliseconds since 1970
+ * @param isOriginal whether the rules come from the original freno, where some app names have another meaning
+ * @param replaces whether imported rules replace existing rules for the same app or host
+ * @param now the current time in epoch milliseconds
  */
 record RulePlan(boolean isOriginal, boolean replaces, long now) {
     private static final long MINUTE = TimeUnit.MINUTES.toMillis(1);
 
-    /** A command may need that long; no rule shall end later for it. */
+    /**
+     * The time allowed for setting an imported rule. It is subtracted from the duration, so that the copy never
+     * outlasts the source rule.
+     */
     private static final long SLACK = TimeUnit.SECONDS.toMillis(5);
 
-    /** Commands count in whole minutes, so that two rules that came from one are nearly as old. */
+    /**
+     * The tolerance within which two rules' expiry times count as equal, because imports round down to whole minutes.
+     */
     private static final long SAME_END = MINUTE + 2 * SLACK;
 
-    /** The longest time that a node takes. */
+    /** The longest duration of a rule that a node accepts: ten years. */
     private static final long MAX_MINUTES = TimeUnit.DAYS.toMinutes(3650);
 
-    /** The original throttles it at each start, for ten years. */
+    /** The app name that the original freno throttles for ten years at every start. */
     private static final String BUILT_IN = "abusing-app";
 
     /**
-     * What becomes of a rule.
+     * The import decision for one rule.
      *
-     * @param minutes for how long it is set, 0 forever; only for {@link Fate#TAKEN}
-     * @param why what a person should know of it
+     * @param minutes the duration of the copy, 0 for no expiry; only for {@link ImportOutcome#TAKEN}
+     * @param why the explanation for the user
      */
-    record Step(ListedRule rule, Fate fate, long minutes, String why) {
-        Step(ListedRule rule, Fate fate, String why) {
-            this(rule, fate, 0, why);
+    record Step(ListedRule rule, ImportOutcome outcome, long minutes, String why) {
+        Step(ListedRule rule, ImportOutcome outcome, String why) {
+            this(rule, outcome, 0, why);
         }
 
-        /** Whether the two nodes differ in it. */
+        /** Whether this rule differs between the two nodes, or exists on only one of them. */
         boolean isDifference() {
-            return fate == Fate.TAKEN || fate == Fate.DIFFERENT || fate == Fate.ONLY_HERE;
+            return outcome == ImportOutcome.TAKEN
+                    || outcome == ImportOutcome.DIFFERENT
+                    || outcome == ImportOutcome.ONLY_HERE;
         }
     }
 
-    /** Each but the first leaves things as they are. */
-    enum Fate {
-        /** It is set here. */
+    /** The outcome of importing one rule. Only {@link #TAKEN} changes the target node. */
+    enum ImportOutcome {
+        /** The rule is copied to the target node. */
         TAKEN,
-        /** It is here already. */
+        /** The target node already has an equivalent rule. */
         SAME,
-        /** Here it is another one, which stays. */
+        /** The target node has a different rule for the same app or host, and keeps it. */
         DIFFERENT,
-        /** It has no place here. */
+        /** The rule is not suitable for import, for example because it expires within a minute. */
         LEFT_OUT,
-        /** The other node does not have it. */
+        /** The rule exists only on the target node. */
         ONLY_HERE,
-        /** The node does not take it. */
+        /** The target node rejected the request to set the rule. */
         REFUSED
     }
 
-    /** Whether a node is the original, by its {@code /consensus/status}, in which that one tells less. */
+    /** Detects the original Go freno by its {@code /consensus/status}, which lacks the field {@code Forced}. */
     static boolean isOriginal(Fields status) {
         return !status.keySet().contains("Forced");
     }
 
-    /** What becomes of each rule of the other node, and of those that are here. */
+    /**
+     * Returns the import decision for each rule of the source node, and for each rule that only the target node has.
+     */
     List<Step> steps(List<ListedRule> there, List<ListedRule> here) {
         Map<String, ListedRule> left = new LinkedHashMap<>();
-        // What alerts hold is beside that, and Alertmanager alone ends it.
+        // Ignore throttles set by alerts: they coexist with operators' throttles, and only Alertmanager ends them.
         here.stream().filter(rule -> !rule.isOfAlert()).forEach(rule -> left.put(rule.key(), rule));
         Map<String, ListedRule> strictest = new HashMap<>();
         there.stream()
                 .filter(rule -> !rule.isOfAlert())
-                .forEach(rule -> strictest.merge(rule.key(), rule, this::stricter));
+                .forEach(rule -> strictest.merge(rule.key(), rule, this::pickStricter));
         List<Step> steps = new ArrayList<>();
         for (ListedRule rule : there) {
             if (rule.isOfAlert()) {
-                steps.add(new Step(rule, Fate.LEFT_OUT, "no: an alert holds it: Alertmanager has to tell this freno"));
+                steps.add(new Step(
+                        rule, ImportOutcome.LEFT_OUT, "no: an alert holds it: Alertmanager has to tell this freno"));
                 continue;
             }
             ListedRule twin = strictest.getOrDefault(rule.key(), rule);
-            ListedRule known = twin.equals(rule) ? left.remove(rule.key()) : null;
-            String against = twin.equals(rule) ? reasonAgainst(rule) : "is the same name here as " + twin.name();
+            ListedRule existing = twin.equals(rule) ? left.remove(rule.key()) : null;
+            String against = twin.equals(rule) ? reasonNotToImport(rule) : "is the same name here as " + twin.name();
             if (against != null) {
-                steps.add(new Step(rule, Fate.LEFT_OUT, "no: " + against));
-            } else if (known != null && isSame(rule, known)) {
-                steps.add(new Step(rule, Fate.SAME, "is here already"));
-            } else if (known == null || replaces) {
-                steps.add(new Step(rule, Fate.TAKEN, minutes(rule), "yes"));
+                steps.add(new Step(rule, ImportOutcome.LEFT_OUT, "no: " + against));
+            } else if (existing != null && isSame(rule, existing)) {
+                steps.add(new Step(rule, ImportOutcome.SAME, "is here already"));
+            } else if (existing == null || replaces) {
+                steps.add(new Step(rule, ImportOutcome.TAKEN, remainingMinutes(rule), "yes"));
             } else {
-                String ratio = known.isHost() ? "" : Words.percent(known.ratio()) + " ";
-                String end = known.isPermanent() ? "without an end" : "until " + Words.time(known.endMillis());
+                String ratio = existing.isHost() ? "" : Words.percent(existing.ratio()) + " ";
+                String end = existing.isPermanent() ? "without an end" : "until " + Words.time(existing.endMillis());
                 String why = "no: here it is " + ratio + end + ", --replace changes that";
-                steps.add(new Step(rule, Fate.DIFFERENT, why));
+                steps.add(new Step(rule, ImportOutcome.DIFFERENT, why));
             }
         }
-        left.values().forEach(rule -> steps.add(new Step(rule, Fate.ONLY_HERE, "is only here, and stays")));
+        left.values().forEach(rule -> steps.add(new Step(rule, ImportOutcome.ONLY_HERE, "is only here, and stays")));
         return steps;
     }
 
-    /** Of two spellings of a name: who was stopped there must be stopped here. */
-    private ListedRule stricter(ListedRule one, ListedRule other) {
-        Comparator<ListedRule> order = Comparator.<ListedRule, Boolean>comparing(rule -> reasonAgainst(rule) == null)
+    /** Picks the stricter of two rules for different spellings of one name, so that a throttled app stays throttled. */
+    private ListedRule pickStricter(ListedRule one, ListedRule other) {
+        Comparator<ListedRule> order = Comparator.<ListedRule, Boolean>comparing(
+                        rule -> reasonNotToImport(rule) == null)
                 .thenComparingDouble(ListedRule::ratio)
                 .thenComparingLong(rule -> rule.isPermanent() ? Long.MAX_VALUE : rule.endMillis());
         return order.compare(other, one) > 0 ? other : one;
     }
 
-    private static boolean isSame(ListedRule rule, ListedRule known) {
-        return rule.ratio() == known.ratio()
-                && rule.isPermanent() == known.isPermanent()
-                && Math.abs(rule.endMillis() - known.endMillis()) <= SAME_END;
+    private static boolean isSame(ListedRule rule, ListedRule existing) {
+        return rule.ratio() == existing.ratio()
+                && rule.isPermanent() == existing.isPermanent()
+                && Math.abs(rule.endMillis() - existing.endMillis()) <= SAME_END;
     }
 
-    /** Whole minutes that end no later than the rule does. */
-    private long minutes(ListedRule rule) {
+    /** Returns the rule's remaining time, rounded down to whole minutes; 0 if the rule never expires. */
+    private long remainingMinutes(ListedRule rule) {
         return rule.isPermanent() ? 0 : Math.min(MAX_MINUTES, (rule.endMillis() - now - SLACK) / MINUTE);
     }
 
-    /** Why a rule has no place here; null if it has. */
-    private @Nullable String reasonAgainst(ListedRule rule) {
+    /** Returns the reason why a rule cannot be imported, or null if it can. */
+    private @Nullable String reasonNotToImport(ListedRule rule) {
         String store = rule.store();
         if (rule.endMillis() == ListedRule.UNREADABLE) {
             return "its end cannot be read";
-        } else if (!rule.isPermanent() && minutes(rule) < 1) {
+        } else if (!rule.isPermanent() && remainingMinutes(rule) < 1) {
             return "ends within a minute";
         } else if (rule.isHost()) {
             return rule.isPermanent() ? "no host is skipped for ever here" : null;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 final class RunCommand extends JobCommand {
     private static final int CANNOT_RUN = 126;
     private static final Duration INTERVAL = Duration.ofMillis(250);
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration PAUSED_CHECK_WAIT = Duration.ofSeconds(1);
 
     @Option(
             names = "--for",
@@ -50,11 +50,11 @@ final class RunCommand extends JobCommand {
             return outcome;
         }
         try (HeldProcess process = HeldProcess.start(command)) {
-            passSignals(process);
+            forwardSignals(process);
             while (!process.awaitEnd(INTERVAL)) {
                 if (pause && ask(node, Duration.ZERO) != FINE) {
                     process.hold();
-                    while (process.isHeld() && awaitPermission(node, LOOK) != FINE) {
+                    while (process.isHeld() && awaitPermission(node, PAUSED_CHECK_WAIT) != FINE) {
                         process.awaitEnd(INTERVAL);
                     }
                     process.release();
@@ -66,8 +66,11 @@ final class RunCommand extends JobCommand {
         }
     }
 
-    /** What ends this one is for the command. A terminal sends Ctrl-C to both, and continues both after Ctrl-Z. */
-    private static void passSignals(HeldProcess process) {
+    /**
+     * Forwards SIGTERM, SIGHUP and SIGINT to the child process. A terminal itself sends Ctrl-C to both processes, and
+     * resumes both after Ctrl-Z.
+     */
+    private static void forwardSignals(HeldProcess process) {
         Signals.handle("TERM", () -> process.end("TERM"));
         Signals.handle("HUP", () -> process.end("HUP"));
         Signals.handle("INT", hasTerminal() ? process::interruptedByTerminal : process::interrupt);

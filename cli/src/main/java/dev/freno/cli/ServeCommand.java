@@ -72,7 +72,7 @@ final class ServeCommand extends FrenoCommand {
         }
     }
 
-    /** The flags that the original has, as one set for the command itself and for {@code serve}. */
+    /** The original freno's flags, shared by {@code freno --http} and {@code freno serve}. */
     static final class Flags {
         @Mixin
         private NodeFlags node = new NodeFlags();
@@ -171,7 +171,7 @@ final class ServeCommand extends FrenoCommand {
             return new Daemon(configuration, files, stack).run(line.getErr());
         }
 
-        /** The configuration; null if it cannot be used, which is told. */
+        /** Loads the node's configuration. If it is invalid, prints the errors and returns null. */
         @Nullable NodeConfig load(CommandLine line) {
             ConfigResult result = Configurations.load(node.sources(), overrides());
             NodeConfig config = Configurations.config(result, line.getErr());
@@ -186,8 +186,8 @@ final class ServeCommand extends FrenoCommand {
         }
 
         /**
-         * How root lets this process's user read a file. A node without the logins that it should have would let in nobody,
-         * or strangers.
+         * Returns advice on how root can make an unreadable file readable for the node's user. The node must not start
+         * without such a file, because missing logins would lock users out or let strangers in.
          */
         static String advice(Problem forbidden) {
             ServiceUser self = ServiceUser.of(Path.of("/proc/self"));

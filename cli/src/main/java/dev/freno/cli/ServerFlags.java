@@ -22,9 +22,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Which running node a command asks, and who asks. */
+/**
+ * The flags that select the node to which a command connects, and the login: {@code --server}, {@code --token} and
+ * others.
+ */
 final class ServerFlags {
-    /** The environment variable with the token of whoever uses the command. */
+    /** The environment variable that holds the user's token or password. */
     static final String TOKEN = "FRENO_TOKEN";
 
     private static final String SERVER = "FRENO_URL";
@@ -63,9 +66,9 @@ final class ServerFlags {
     private @Nullable Path authorities;
 
     /**
-     * Connects to nobody yet.
+     * Creates a client for the node that the flags select, without connecting.
      *
-     * @throws ParameterException if the flags cannot be used
+     * @throws ParameterException if a flag is invalid
      */
     NodeClient node(CommandLine line) {
         try {
@@ -76,27 +79,30 @@ final class ServerFlags {
     }
 
     /**
-     * Another node than the one that the flags name, as whoever its URL names: a token is for nobody else.
+     * Creates a client for a second node. Only the login in that node's URL is sent, never the first node's token.
      *
-     * @param flag where the URL comes from
-     * @throws ParameterException if it is none
+     * @param flag the flag that supplied the URL, for error messages
+     * @throws ParameterException if the URL is invalid
      */
     NodeClient other(CommandLine line, String flag, String text) {
         try {
-            URI url = url(text);
+            URI url = parseUrl(text);
             return new NodeClient(
-                    List.of(base(url)), url.getUserInfo() == null ? null : basic(url.getUserInfo()), tls(), "");
+                    List.of(baseUrl(url)),
+                    url.getUserInfo() == null ? null : basicAuthorization(url.getUserInfo()),
+                    tls(),
+                    "");
         } catch (IllegalArgumentException e) {
             throw new ParameterException(line, flag + ": " + e.getMessage(), e);
         }
     }
 
-    /** A URL as it can be shown. */
+    /** Removes the user name and password from a URL, so that the URL can be printed. */
     static String withoutLogin(String url) {
         return url.replaceFirst("^(\\w+://)?.*@", "$1");
     }
 
-    private static String base(URI url) {
+    private static String baseUrl(URI url) {
         return url.getScheme() + "://" + url.getRawAuthority().replaceFirst(".*@", "")
                 + url.getRawPath().replaceFirst("/+$", "");
     }
@@ -108,8 +114,8 @@ final class ServerFlags {
         if (named == null) {
             return ownNode();
         }
-        List<URI> urls = Arrays.stream(named.split(",")).map(this::url).toList();
-        List<String> bases = urls.stream().map(ServerFlags::base).toList();
+        List<URI> urls = Arrays.stream(named.split(",")).map(this::parseUrl).toList();
+        List<String> bases = urls.stream().map(ServerFlags::baseUrl).toList();
         String origin = server == null ? ", which $" + SERVER + " names" : "";
         return new NodeClient(bases, authorization(urls.getFirst().getUserInfo()), tls(), origin);
     }
@@ -123,7 +129,7 @@ final class ServerFlags {
         return authorities == null ? own.client(login) : own.client(login, tls());
     }
 
-    private URI url(String text) {
+    private URI parseUrl(String text) {
         try {
             URI url = new URI(text.strip());
             if (url.getHost() != null
@@ -132,18 +138,18 @@ final class ServerFlags {
                 return url;
             }
         } catch (URISyntaxException e) {
-            // Its message would show a password.
+            // Drop the URISyntaxException, because its message could contain a password.
         }
         throw new IllegalArgumentException("'" + withoutLogin(text) + "' is no address of a node, such as " + EXAMPLE);
     }
 
     private @Nullable String authorization(@Nullable String inUrl) {
-        String secret = secret();
+        String secret = readSecret();
         if (user != null) {
-            return basic(user + ":" + (secret == null ? password(user) : secret));
+            return basicAuthorization(user + ":" + (secret == null ? promptForPassword(user) : secret));
         }
         if (secret == null) {
-            return inUrl == null ? null : basic(inUrl);
+            return inUrl == null ? null : basicAuthorization(inUrl);
         }
         String bearer = secret.strip();
         if (!bearer.matches("[!-~]+")) { // Java would quote it in an error
@@ -152,11 +158,11 @@ final class ServerFlags {
         return "Bearer " + bearer;
     }
 
-    private static String basic(String login) {
+    private static String basicAuthorization(String login) {
         return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
     }
 
-    private @Nullable String secret() {
+    private @Nullable String readSecret() {
         if (token != null) {
             return token;
         }
@@ -171,9 +177,9 @@ final class ServerFlags {
         }
     }
 
-    /** Without a terminal there is no console: JDK 25 has gone back to that. */
+    /** Prompts for the user's password. In JDK 25, {@code System.console()} is null without a terminal. */
     @SuppressWarnings("SystemConsoleNull")
-    private String password(String name) {
+    private String promptForPassword(String name) {
         Console console = System.console();
         char[] password =
                 console == null || !console.isTerminal() ? null : console.readPassword("Password of %s: ", name);

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The user that a node runs as, for commands of root that write files for it, or judge those that are there. */
+/** The Unix user and group that a node runs as. Commands run by root use them to set and verify file permissions. */
 record ServiceUser(UserPrincipal user, GroupPrincipal group) {
     private static final String ROOT = "root";
     private static final Path ETC = Path.of("/etc");
@@ -34,23 +34,26 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
     private static final List<Path> UNITS =
             List.of(Path.of("/etc/systemd/system/freno.service"), Path.of("/usr/lib/systemd/system/freno.service"));
 
-    /** Tells which of its arguments fail: each begins with the letter of an option of test, and a colon. */
+    /**
+     * A shell script that prints each argument whose file test fails. The argument {@code r:/etc/x} runs
+     * {@code test -r /etc/x}.
+     */
     private static final String TESTS = "for it; do test \"-${it%%:*}\" \"${it#*:}\" || echo \"$it\"; done";
 
-    /** The owner of a node's data, else who the installed unit names; null where neither is there. */
+    /** Returns the owner of the data directory, or else the user in freno's systemd unit; null if neither exists. */
     static @Nullable ServiceUser of(@Nullable Path dataDirectory) {
         return of(dataDirectory, false, UNITS);
     }
 
-    /** The same for the node of this configuration. */
+    /** Returns the Unix user of the node with this configuration; null if the user cannot be determined. */
     static @Nullable ServiceUser of(ConfigSources sources, @Nullable Path dataDirectory) {
-        return of(dataDirectory, !installed(sources).isEmpty(), UNITS);
+        return of(dataDirectory, !installedConfigFiles(sources).isEmpty(), UNITS);
     }
 
     /**
-     * The same.
+     * Returns the owner of the data directory, or else the user in the first systemd unit that names one, or else null.
      *
-     * @param isInstalled whether it is the node of an installed service: root may have created its directory
+     * @param isInstalled whether the node is an installed service; then root as the directory's owner is ignored
      */
     static @Nullable ServiceUser of(@Nullable Path dataDirectory, boolean isInstalled, List<Path> units) {
         try {
@@ -75,9 +78,12 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         }
     }
 
-    /** An installed service has its configuration in /etc. One that is elsewhere may be a draft, which only root need read. */
-    private static List<Path> installed(ConfigSources sources) {
-        return existing(sources.files()).stream()
+    /**
+     * Returns the configuration files below /etc, which the service must be able to read. Files elsewhere may be root's
+     * drafts.
+     */
+    private static List<Path> installedConfigFiles(ConfigSources sources) {
+        return existingFiles(sources.files()).stream()
                 .filter(file -> file.startsWith(ETC))
                 .toList();
     }
@@ -86,12 +92,12 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         return System.getProperty("user.name", "").equals(ROOT);
     }
 
-    /** Whether it is somebody else than who calls. */
+    /** Whether the node's Unix user differs from the user who runs this command. */
     boolean isAnother() {
         return !user.getName().equals(System.getProperty("user.name"));
     }
 
-    /** Lets its group read a file, and nobody else besides the owner; whether that worked. */
+    /** Assigns a file to the node's Unix group with mode 640, and returns whether that succeeded. */
     boolean letRead(Path file) {
         try {
             PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
@@ -103,12 +109,14 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         }
     }
 
-    /** The commands by which root does the same. */
+    /** Returns the chgrp and chmod commands that make a file readable for a Unix group. */
     static String letRead(String group, Path file) {
         return "chgrp " + group + " " + file + " && chmod 640 " + file;
     }
 
-    /** Why this user must not run a node of that group here, with the way out; null if it may. */
+    /**
+     * Returns an error message if root is about to run a node on another user's raft data directory; otherwise null.
+     */
     static @Nullable String refusal(GroupSettings group, String user) {
         if (!user.equals(ROOT) || !(group instanceof GroupSettings.Raft raft)) {
             return null;
@@ -118,7 +126,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         try {
             owner = Files.exists(lock) ? Files.getOwner(lock).getName() : ROOT;
         } catch (IOException | UnsupportedOperationException e) {
-            // Then nothing speaks against it.
+            // The owner of the data directory is unknown, so let the node start.
         }
         if (owner.equals(ROOT)) {
             return null;
@@ -131,8 +139,8 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
     }
 
     /**
-     * What the node's user cannot do with the files that a configuration names, each with a command that mends it. Root can use
-     * them all, and only root can tell for others.
+     * Returns a message and a repair command for each configured file that the node's Unix user cannot access. Empty
+     * unless root runs the command, because only root can test as another user.
      */
     static List<String> problems(ConfigSources sources, NodeConfig config) {
         Path data =
@@ -141,7 +149,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         if (user == null || !user.isAnother()) {
             return List.of();
         }
-        List<@Nullable Path> read = new ArrayList<>(installed(sources));
+        List<@Nullable Path> read = new ArrayList<>(installedConfigFiles(sources));
         read.add(config.access().file());
         WebTls web = config.web().tls();
         if (web != null) {
@@ -162,7 +170,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
                 .flatMap(feature -> feature.writes().stream())
                 .toList();
         try {
-            List<String> problems = new ArrayList<>(user.problems(existing(read), existing(written)));
+            List<String> problems = new ArrayList<>(user.problems(existingFiles(read), existingFiles(written)));
             if (data != null && !user.owns(data)) {
                 problems.add(user.mayNotWrite(data));
             }
@@ -172,7 +180,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         }
     }
 
-    private static List<Path> existing(List<? extends @Nullable Path> files) {
+    private static List<Path> existingFiles(List<? extends @Nullable Path> files) {
         return files.stream()
                 .filter(Objects::nonNull)
                 .map(Path::toAbsolutePath)
@@ -182,10 +190,11 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
     }
 
     /**
-     * What this user cannot do with files that exist, each with a command that mends it. Blocks for a process of that user.
+     * Tests file access in a subprocess as the node's user, and returns a message with a repair command for each
+     * failure.
      *
-     * @param read files that it must be able to read
-     * @param write files and directories that it must be able to write
+     * @param read existing files that the user must be able to read
+     * @param write existing files and directories that the user must be able to write
      */
     List<String> problems(List<Path> read, List<Path> write) throws IOException {
         List<String> tests = new ArrayList<>();
@@ -199,15 +208,18 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
                 .forEach(directory -> tests.add("x:" + directory));
         read.forEach(file -> tests.add("r:" + file));
         write.forEach(file -> tests.add("w:" + file));
-        List<String> failed = failed(tests);
+        List<String> failed = runFileTests(tests);
         boolean isShutOut = failed.stream().anyMatch(test -> test.startsWith("x:"));
         return failed.stream()
                 .filter(test -> !isShutOut || test.startsWith("x:"))
-                .map(test -> problem(test.charAt(0), test.substring(2)))
+                .map(test -> describeFailedTest(test.charAt(0), test.substring(2)))
                 .toList();
     }
 
-    /** Whether a directory and all in it is this user's: root leaves files there that the node then cannot change. */
+    /**
+     * Whether the node's user owns a directory and all its contents. A run as root can leave files that the node cannot
+     * change.
+     */
     boolean owns(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return true;
@@ -224,13 +236,13 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         }
     }
 
-    /** Says so, with the command that mends it. */
+    /** Returns the error message for a path that the node's user cannot write, with the chown command that fixes it. */
     String mayNotWrite(Path path) {
         return "user " + user.getName() + " may not write " + path + ": chown -R " + user.getName() + ":"
                 + group.getName() + " " + path;
     }
 
-    private String problem(char test, String file) {
+    private String describeFailedTest(char test, String file) {
         String whom = "user " + user.getName() + " may not ";
         return switch (test) {
             case 'x' -> whom + "enter " + file + ": chmod o+x " + file;
@@ -239,7 +251,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
         };
     }
 
-    private List<String> failed(List<String> tests) throws IOException {
+    private List<String> runFileTests(List<String> tests) throws IOException {
         List<String> line = new ArrayList<>();
         if (isAnother()) {
             boolean isNumber = user.getName().matches("\\d+");
@@ -252,14 +264,14 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
                 .directory(new File("/"))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
-            if (process.waitFor() != 0 && said.isEmpty()) {
+            if (process.waitFor() != 0 && output.isEmpty()) {
                 throw new IOException("cannot look as user " + user.getName());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return said.lines().toList();
+        return output.lines().toList();
     }
 }

@@ -11,7 +11,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Proxy;
 import org.slf4j.LoggerFactory;
 
-/** Catches signals, and sends one. */
+/** Installs handlers for Unix signals, and sends SIGHUP to other processes. */
 final class Signals {
     private static final int SIGHUP = 1;
     private static final int NOT_PERMITTED = 1;
@@ -19,10 +19,10 @@ final class Signals {
     private Signals() {}
 
     /**
-     * Does something on a signal from now on, in place of what a JVM does. The JDK offers that in {@code sun.misc} only, of which its
-     * compiler warns whoever names it, so it is called by reflection. The task must not block.
+     * Replaces the JVM's handler for a signal with a task, which must not block. {@code sun.misc.Signal} is called by
+     * reflection, because a direct reference causes a compiler warning.
      *
-     * @param name without {@code SIG}
+     * @param name the signal's name without {@code SIG}
      */
     static void handle(String name, Runnable task) {
         try {
@@ -40,7 +40,10 @@ final class Signals {
         }
     }
 
-    /** Sends SIGHUP, which Java cannot: by the C library, since small systems lack the program {@code kill}, and containers a shell. */
+    /**
+     * Sends SIGHUP through libc's {@code kill()}. Java has no API for it, and a container may lack a shell and
+     * {@code /bin/kill}.
+     */
     @SuppressWarnings("restricted")
     static void hangUp(long process) throws IOException {
         if (process < 1 || process > Integer.MAX_VALUE) {

@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd that a node is ready, and then again and again that it still answers, by the protocol of {@code sd_notify}. A node that
- * does not react to a request any more is silent, so that systemd starts another one.
+ * Notifies systemd with {@code sd_notify} that the node is ready, and then sends watchdog pings while the node responds
+ * to HTTP. If the node hangs, the pings stop and systemd restarts it.
  *
- * <p>Whatever comes back counts, also a refusal: a node that has as many connections as it takes is busy, not broken, and one that speaks
- * TLS says so in its own way.
+ * <p>Any response counts, even a closed connection: a node at its connection limit is busy, not broken, and a node with
+ * TLS rejects the plain request.
  */
 final class SystemdWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(SystemdWatchdog.class);
@@ -37,10 +37,10 @@ final class SystemdWatchdog {
     }
 
     /**
-     * Begins, if systemd wants to be told; returns at once.
+     * Starts the watchdog thread if systemd has set {@code NOTIFY_SOCKET}.
      *
-     * @param host where the node listens; empty for everywhere
-     * @return what does it until it is interrupted, or the JVM ends
+     * @param host the address at which the node listens; empty for all interfaces
+     * @return the thread, which stops when interrupted; empty without systemd
      */
     static Optional<Thread> start(Map<String, String> environment, String host, int port) {
         String systemd = environment.getOrDefault("NOTIFY_SOCKET", "");
@@ -56,32 +56,32 @@ final class SystemdWatchdog {
     }
 
     private void run() {
-        tell("READY=1");
+        notifySystemd("READY=1");
         while (interval != null) {
             try {
                 Thread.sleep(interval);
             } catch (InterruptedException e) {
                 return;
             }
-            if (answers(interval)) {
-                tell("WATCHDOG=1");
+            if (isNodeResponsive(interval)) {
+                notifySystemd("WATCHDOG=1");
             }
         }
     }
 
-    private boolean answers(Duration limit) {
+    private boolean isNodeResponsive(Duration limit) {
         int millis = (int) limit.toMillis();
         try (java.net.Socket socket = new java.net.Socket()) {
             socket.setSoTimeout(millis);
             socket.connect(node, millis);
-            return reacts(socket);
+            return respondsToRequest(socket);
         } catch (IOException e) {
             LOG.warn("this node takes no connections at {}: {}", node, e.toString());
             return false;
         }
     }
 
-    private static boolean reacts(java.net.Socket socket) {
+    private static boolean respondsToRequest(java.net.Socket socket) {
         try {
             socket.getOutputStream().write(REQUEST);
             return socket.getInputStream().read() >= -1;
@@ -93,7 +93,7 @@ final class SystemdWatchdog {
         }
     }
 
-    private void tell(String state) {
+    private void notifySystemd(String state) {
         Socket socket = Socket.newSocketDomainDgram();
         try {
             ByteBuffer message =

@@ -27,12 +27,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Does once what a node does, from reading its configuration to stopping, so that the JVM can archive the classes that it
- * took. The launcher runs it after a build.
+ * Starts, exercises and stops a temporary node, so that the JVM can archive the loaded classes for a faster start. The
+ * launcher script runs this hidden command after a build.
  */
 @Command(hidden = true, description = "Run through a node's work once, for the JVM's class archive.")
 final class TrainCommand implements Callable<Integer> {
-    private static final Duration LEADS_LIMIT = Duration.ofSeconds(30);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
     private static final List<String> PATHS = List.of(
             "/check/train/mysql/train",
             "/check-read/train/mysql/train/1",
@@ -66,7 +66,7 @@ final class TrainCommand implements Callable<Integer> {
             throw new IllegalStateException("the configuration for this is wrong");
         }
         try (FrenoServer server = FrenoServer.start(loaded.config(), why -> {})) {
-            long deadline = System.nanoTime() + LEADS_LIMIT.toNanos();
+            long deadline = System.nanoTime() + ELECTION_TIMEOUT.toNanos();
             while (!get(server.port(), "/leader-check").contains(" 200 ")) {
                 if (System.nanoTime() > deadline) {
                     return 1;
@@ -76,8 +76,8 @@ final class TrainCommand implements Callable<Integer> {
             for (String path : PATHS) {
                 get(server.port(), path);
             }
-            // It speaks the nodes' own protocol, and so has the archive of a node.
-            silently("group", "status", "--config", file.toString());
+            // "freno group status" uses the raft protocol, so it shares the node's class archive and is exercised here.
+            runSilently("group", "status", "--config", file.toString());
             List<String> line = new ArrayList<>(rehearsal);
             line.addAll(List.of("http://127.0.0.1:" + server.port(), file.toString()));
             return rehearsal.isEmpty()
@@ -86,9 +86,9 @@ final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    private static void silently(String... arguments) {
-        PrintWriter nobody = new PrintWriter(Writer.nullWriter());
-        Freno.commandLine(arguments).setOut(nobody).setErr(nobody).execute(arguments);
+    private static void runSilently(String... arguments) {
+        PrintWriter discarded = new PrintWriter(Writer.nullWriter());
+        Freno.commandLine(arguments).setOut(discarded).setErr(discarded).execute(arguments);
     }
 
     private static int freePort() throws IOException {
@@ -97,7 +97,10 @@ final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    /** The first line of the answer. A plain socket, so that the archive holds no client that a node never needs. */
+    /**
+     * Sends a GET request and returns the status line. A plain socket keeps HTTP client classes out of the node's class
+     * archive.
+     */
     private static String get(int port, String path) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream()
@@ -108,7 +111,10 @@ final class TrainCommand implements Callable<Integer> {
         }
     }
 
-    /** Does once what commands do that ask a node, so that the JVM can archive the classes that it took. */
+    /**
+     * Runs the common client commands against a node, so that the JVM can archive the loaded classes for a faster
+     * start.
+     */
     @Command(hidden = true, description = "Run through the commands that ask a node, for the JVM's class archive.")
     static final class Rehearse implements Runnable {
         private static final List<String> LINES = List.of(
@@ -138,10 +144,10 @@ final class TrainCommand implements Callable<Integer> {
         public void run() {
             for (String line : LINES) {
                 for (String address : List.of(" --server " + node, " --config " + config)) {
-                    silently((line + address).split(" "));
+                    runSilently((line + address).split(" "));
                 }
             }
-            silently("version");
+            runSilently("version");
         }
     }
 }

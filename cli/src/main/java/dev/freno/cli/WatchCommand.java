@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 
 @Command(description = "Follow the status in the terminal.")
 final class WatchCommand extends NodeCommand {
-    /** A node says something each second. */
+    /** The read timeout of the event stream. A healthy node sends an update every second. */
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
     private static final String DATA = "data:";
@@ -32,8 +32,8 @@ final class WatchCommand extends NodeCommand {
 
     @Override
     int run(NodeClient node) throws IOException, InterruptedException {
-        Situation now = new Situation();
-        now.take(node.read("/now"));
+        NodeStatus now = new NodeStatus();
+        now.applyMessage(node.read("/now"));
         try (Terminal terminal = Terminal.standard(plain, System.getenv())) {
             View view = new View(terminal);
             view.show(now, null);
@@ -45,8 +45,8 @@ final class WatchCommand extends NodeCommand {
         }
     }
 
-    /** Returns when the node says no more: why. */
-    private static String follow(NodeClient node, Situation now, View view) {
+    /** Displays the node's event stream until the stream ends, and returns the reason why it ended. */
+    private static String follow(NodeClient node, NodeStatus now, View view) {
         try (BufferedReader lines = new BufferedReader(
                 new InputStreamReader(node.follow("/events/stream", SILENCE), StandardCharsets.UTF_8))) {
             return follow(lines, SILENCE, now, view);
@@ -55,70 +55,78 @@ final class WatchCommand extends NodeCommand {
         }
     }
 
-    /** The same; a node that has nothing to show sends lines without a message, which are no news. */
-    static String follow(BufferedReader lines, Duration silence, Situation now, View view) throws IOException {
-        long heardNanos = System.nanoTime();
+    /**
+     * Displays updates until the stream ends or carries only keep-alive lines for {@code silence}, and returns the
+     * reason.
+     */
+    static String follow(BufferedReader lines, Duration silence, NodeStatus now, View view) throws IOException {
+        long lastMessageNanos = System.nanoTime();
         for (String line = lines.readLine(); line != null && !view.terminal.isGone(); line = lines.readLine()) {
             Fields message = line.startsWith(DATA) ? Fields.of(line.substring(DATA.length())) : null;
             if (message != null) {
-                heardNanos = System.nanoTime();
-                now.take(message);
+                lastMessageNanos = System.nanoTime();
+                now.applyMessage(message);
                 view.show(now, null);
-            } else if (System.nanoTime() - heardNanos > silence.toNanos()) {
+            } else if (System.nanoTime() - lastMessageNanos > silence.toNanos()) {
                 return "the node answers, but shows nothing new; its log has the reason";
             }
         }
         return "the node has ended the connection";
     }
 
-    /** Shows a situation each time it changes: all of it on a terminal, elsewhere a line for each store that has changed. */
+    /**
+     * Displays the node's status: redrawn in full on a terminal, or else as one line for each store that has changed.
+     */
     static final class View {
-        /** From here on there is room for the hosts, too. */
+        /** The minimum terminal width, in columns, at which the column BECAUSE OF is shown. */
         private static final int WIDE = 100;
 
         private static final int PAST_COLUMNS = 15;
         private static final int NAME_COLUMNS = 20;
 
         private final Terminal terminal;
-        /** By the name of the store, and by no name what keeps news away. */
-        private final Map<String, String> said = new HashMap<>();
+        /**
+         * The last printed state of each store, to avoid repeated lines. The key "" holds the last connection or
+         * leadership problem.
+         */
+        private final Map<String, String> lastPrinted = new HashMap<>();
 
         View(Terminal terminal) {
             this.terminal = terminal;
         }
 
         /**
-         * Shows it.
+         * Displays the node's current status.
          *
-         * @param lost why nothing new is known; null while the node tells
+         * @param lost the reason why updates have stopped; null while they arrive
          */
-        void show(Situation now, @Nullable String lost) {
+        void show(NodeStatus now, @Nullable String lost) {
             String news = lost == null ? "" : "No news since " + Words.time(now.now()) + ": " + lost;
             if (terminal.isLive()) {
-                terminal.redraw(picture(now, news));
+                terminal.redraw(renderScreen(now, news));
             } else if (lost == null && now.hasLeader()) {
-                said.remove("");
-                for (Situation.Store store : now.stores()) {
+                lastPrinted.remove("");
+                for (NodeStatus.Store store : now.stores()) {
                     String waiting = store.waiting().isEmpty() ? "" : " Waiting: " + store.waiting() + ".";
-                    String state = store.takes() + waiting;
-                    if (!state.equals(said.put(store.name(), state))) {
+                    String state = store.acceptsWrites() + waiting;
+                    if (!state.equals(lastPrinted.put(store.name(), state))) {
                         terminal.say(Words.time(now.now()) + "  " + store.sentence() + waiting);
                     }
                 }
             } else {
                 String why = lost == null ? now.headline() : news;
-                if (!why.equals(said.get(""))) {
+                if (!why.equals(lastPrinted.get(""))) {
                     terminal.say(lost == null ? Words.time(now.now()) + "  " + why + "." : why);
                 }
                 if (lost == null) {
-                    said.clear(); // Once somebody leads, each store is told anew.
+                    lastPrinted.clear(); // Once somebody leads, each store is told anew.
                 }
-                said.put("", why);
+                lastPrinted.put("", why);
             }
         }
 
-        /** Stores have most of the window, rules a quarter at most, and events what is left. */
-        private List<String> picture(Situation now, String lost) {
+        /** Lays out the screen: stores get most of the rows, rules at most a quarter, and events the rest. */
+        private List<String> renderScreen(NodeStatus now, String lost) {
             WindowSize window = terminal.size();
             List<String> lines = new ArrayList<>();
             lines.add(
@@ -126,7 +134,7 @@ final class WatchCommand extends NodeCommand {
                             ? terminal.paint(Colour.BOLD, now.headline()) + "  "
                                     + terminal.paint(Colour.GREY, Words.time(now.now()))
                             : terminal.paint(Colour.YELLOW, lost));
-            String notInForce = InForce.line(now.configuration());
+            String notInForce = ReloadMessages.summaryLine(now.configuration());
             if (!notInForce.isEmpty()) {
                 lines.add(terminal.paint(Colour.YELLOW, notInForce));
             }
@@ -135,22 +143,22 @@ final class WatchCommand extends NodeCommand {
             List<String> rules = now.rules();
             int ruleLines = Math.min(rules.size(), Math.max(1, room / 4));
             int storeLines = Math.max(2, room - (ruleLines == 0 ? 0 : ruleLines + 1));
-            addSome(lines, stores(now, window.columns() >= WIDE), storeLines, "stores");
+            addTruncated(lines, renderStores(now, window.columns() >= WIDE), storeLines, "stores");
             if (!rules.isEmpty()) {
                 lines.add("");
-                addSome(lines, rules, ruleLines, "rules");
+                addTruncated(lines, rules, ruleLines, "rules");
             }
             int left = window.rows() - lines.size() - 2;
             if (left > 0 && !now.events().isEmpty()) {
                 lines.add("");
                 now.events().stream()
                         .limit(left)
-                        .forEach(event -> lines.add(terminal.paint(Colour.GREY, Situation.line(event))));
+                        .forEach(event -> lines.add(terminal.paint(Colour.GREY, NodeStatus.formatEvent(event))));
             }
             return lines;
         }
 
-        private static void addSome(List<String> lines, List<String> all, int most, String what) {
+        private static void addTruncated(List<String> lines, List<String> all, int most, String what) {
             if (all.size() <= most) {
                 lines.addAll(all);
             } else {
@@ -159,12 +167,12 @@ final class WatchCommand extends NodeCommand {
             }
         }
 
-        private List<String> stores(Situation now, boolean wide) {
+        private List<String> renderStores(NodeStatus now, boolean wide) {
             Table table = new Table("STORE", "WRITES", "LAST 15 MIN", "LOAD", "WAITING", wide ? "BECAUSE OF" : "");
-            for (Situation.Store store : now.stores()) {
+            for (NodeStatus.Store store : now.stores()) {
                 table.add(
                         Terminal.shortened(store.name(), NAME_COLUMNS),
-                        now.writes(store),
+                        now.describeWrites(store),
                         store.chart(PAST_COLUMNS),
                         store.load(),
                         store.waiting(),
@@ -173,7 +181,7 @@ final class WatchCommand extends NodeCommand {
             List<String> lines = new ArrayList<>(table.lines());
             lines.set(0, terminal.paint(Colour.GREY, lines.getFirst()));
             for (int i = 1; i < lines.size(); i++) {
-                if (!now.stores().get(i - 1).takes()) {
+                if (!now.stores().get(i - 1).acceptsWrites()) {
                     lines.set(i, terminal.paint(Colour.RED, lines.get(i)));
                 }
             }

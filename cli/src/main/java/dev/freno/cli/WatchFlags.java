@@ -45,7 +45,7 @@ final class WatchFlags {
     private List<String> ignored = List.of();
 
     /** A database that freno has logged in to, and its store. */
-    record Found(Database database, ServedDatabase store) {}
+    record DiscoveredStore(Database database, ServedDatabase store) {}
 
     private record Options(Duration maxLag, List<InstanceKey> replicas, List<String> ignored) implements WatchOptions {
         @Override
@@ -58,7 +58,7 @@ final class WatchFlags {
      * Whether the command line has {@code --database}.
      *
      * @param dependent further flags of the command that need {@code --database}
-     * @throws ParameterException if it has none, but has a flag that needs it
+     * @throws ParameterException if a flag that needs {@code --database} is given without it
      */
     boolean isGiven(CommandLine line, String... dependent) {
         if (!address.isGiven()) {
@@ -85,7 +85,7 @@ final class WatchFlags {
      * @throws ParameterException if the flags cannot be used
      * @throws IOException with a message for the user, if the server refuses the login or is no primary
      */
-    Found find(CommandLine line) throws IOException {
+    DiscoveredStore find(CommandLine line) throws IOException {
         try {
             DatabaseUrl.Kind kind = address.url().kind();
             if (maxLag.isZero() || (kind == DatabaseUrl.Kind.MYSQL && maxLag.compareTo(LEAST_MYSQL_LAG) < 0)) {
@@ -98,7 +98,7 @@ final class WatchFlags {
             Database database = address.logInToMonitor(replicas);
             ServedDatabase store = ServedDatabase.find(database, new Options(maxLag, named, ignored));
             var _ = store.store(); // fails if the database's name cannot be that of a store
-            return new Found(database, store);
+            return new DiscoveredStore(database, store);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(line, String.valueOf(wrong.getMessage()), wrong);
         }

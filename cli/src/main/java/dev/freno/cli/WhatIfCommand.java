@@ -29,13 +29,16 @@ import picocli.CommandLine.ParameterException;
 final class WhatIfCommand extends NodeCommand.Request {
     private static final int MOST_APPS = 20;
 
-    /** The steps in which nodes record the past: of a longer one, they return only the highest value. */
+    /** The resolution of a node's metric history. For a coarser step, the node returns only the maximum. */
     private static final long STEP_MILLIS = 10_000;
 
-    /** Less than three hours: nodes answer only a few questions about more at a time. */
+    /**
+     * The steps per history request. This keeps a request below three hours, above which nodes limit concurrent
+     * queries.
+     */
     private static final long MOST_STEPS = 1_000;
 
-    private static final double USUAL = 0.99;
+    private static final double PERCENTILE = 0.99;
     private static final MathContext DIGITS = new MathContext(2, RoundingMode.UP);
 
     @Option(
@@ -66,7 +69,7 @@ final class WhatIfCommand extends NodeCommand.Request {
     private @Nullable String metric;
 
     @Override
-    Target target() {
+    NodeRequest target() {
         return JobFlags.storeTarget("/what-if", store)
                 .with("threshold", threshold)
                 .with("from", "-" + since.toSeconds() + "s")
@@ -74,24 +77,24 @@ final class WhatIfCommand extends NodeCommand.Request {
     }
 
     @Override
-    Target target(NodeClient node) throws IOException {
+    NodeRequest target(NodeClient node) throws IOException {
         if (suggests != threshold.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "say --threshold N to try one, or --suggest to get one");
         }
         if (suggests) {
-            threshold = suggestion(node);
+            threshold = suggestThreshold(node);
         }
         return target();
     }
 
-    private String suggestion(NodeClient node) throws IOException {
+    private String suggestThreshold(NodeClient node) throws IOException {
         List<Double> values = new ArrayList<>();
         String name = metric;
         long to = Math.ceilDiv(Instant.now().toEpochMilli(), STEP_MILLIS) * STEP_MILLIS;
         for (long left = Math.ceilDiv(since.toMillis(), STEP_MILLIS); left > 0; left -= MOST_STEPS) {
             long steps = Math.min(left, MOST_STEPS);
             long from = to - steps * STEP_MILLIS;
-            Target past = JobFlags.storeTarget("/history/stores", store)
+            NodeRequest past = JobFlags.storeTarget("/history/stores", store)
                     .with("from", from)
                     .with("to", to)
                     .with("points", steps)
@@ -113,7 +116,7 @@ final class WhatIfCommand extends NodeCommand.Request {
                             + " in this time, so there is nothing to go by");
         }
         values.sort(null);
-        double usual = values.get((int) Math.ceil(USUAL * values.size()) - 1);
+        double usual = values.get((int) Math.ceil(PERCENTILE * values.size()) - 1);
         return new BigDecimal(usual).round(DIGITS).toPlainString();
     }
 
@@ -122,8 +125,8 @@ final class WhatIfCommand extends NodeCommand.Request {
         String from = answer.text("From");
         long span = Words.millis(answer.text("To")) - Words.millis(from);
         String name = answer.text("Metric");
-        out.println(store + " with a threshold of " + amount(answer, "Threshold")
-                + (answer.has("InForce") ? " instead of " + amount(answer, "InForce") : "")
+        out.println(store + " with a threshold of " + formatThreshold(answer, "Threshold")
+                + (answer.has("InForce") ? " instead of " + formatThreshold(answer, "InForce") : "")
                 + (name.equals("default") ? "" : " for " + name) + ", in the last "
                 + Words.span(span).replace(" 00 min", "") + ":");
         out.println();
@@ -135,11 +138,11 @@ final class WhatIfCommand extends NodeCommand.Request {
             out.println();
             out.println(answer.text("BoundText"));
         }
-        String known = answer.text("KnownFrom");
-        if (!known.isEmpty()
-                && Words.millis(known) - Words.millis(from)
+        String recordedFrom = answer.text("KnownFrom");
+        if (!recordedFrom.isEmpty()
+                && Words.millis(recordedFrom) - Words.millis(from)
                         > Duration.ofMinutes(1).toMillis()) {
-            out.println("Nothing is known before " + Words.time(Words.millis(known)) + ".");
+            out.println("Nothing is known before " + Words.time(Words.millis(recordedFrom)) + ".");
         }
         for (Fields node : answer.all("Missing")) {
             err().println("warning: " + node.text("Node") + " " + node.text("Why") + ": what only it knows is missing");
@@ -152,9 +155,9 @@ final class WhatIfCommand extends NodeCommand.Request {
             Fields wouldBe = app.fields("WouldBe");
             table.add(
                     app.text("App"),
-                    span(wouldBe, "HeldMillis"),
-                    span(app.fields("Was"), "HeldMillis"),
-                    span(wouldBe, "LongestMillis"),
+                    formatDuration(wouldBe, "HeldMillis"),
+                    formatDuration(app.fields("Was"), "HeldMillis"),
+                    formatDuration(wouldBe, "LongestMillis"),
                     wouldBe.text("Cause"));
         }
         table.print(out);
@@ -163,11 +166,11 @@ final class WhatIfCommand extends NodeCommand.Request {
         }
     }
 
-    private static String span(Fields held, String key) {
+    private static String formatDuration(Fields held, String key) {
         return Words.span((long) held.number(key, 0));
     }
 
-    private static String amount(Fields answer, String key) {
+    private static String formatThreshold(Fields answer, String key) {
         return Words.threshold(answer.number(key, 0), answer.text("Unit"));
     }
 }

@@ -22,7 +22,7 @@ class CommandsPageTest {
     private static String rendered() {
         CommandLine all = Freno.commandLine();
         StringBuilder page = new StringBuilder();
-        for (Topic topic : Topic.values()) {
+        for (HelpTopic topic : HelpTopic.values()) {
             page.append("\n## ").append(topic.title).append("\n\n| command | what it does |\n|---|---|\n");
             for (String name : topic.commands()) {
                 CommandLine command =
@@ -62,7 +62,7 @@ class CommandsPageTest {
     @Test
     void everyCommand_hasATopic() {
         CommandLine all = Freno.commandLine();
-        assertThat(Stream.of(Topic.values()).flatMap(topic -> topic.commands().stream()))
+        assertThat(Stream.of(HelpTopic.values()).flatMap(topic -> topic.commands().stream()))
                 .containsExactlyInAnyOrderElementsOf(all.getSubcommands().entrySet().stream()
                         .filter(command -> !command.getValue()
                                 .getCommandSpec()

@@ -2,7 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.RulePlan.Fate;
+import dev.freno.cli.RulePlan.ImportOutcome;
 import dev.freno.cli.RulePlan.Step;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,21 +36,21 @@ class RulePlanTest {
     @Test
     void rules_forTwoSpellingsOfAName_bringTheStricterOne() {
         List<Step> steps = plan(false, List.of(throttle("Archiver", 0.1, 0), throttle("archiver", 1, 0)), List.of());
-        assertThat(steps).extracting(Step::fate).containsExactly(Fate.LEFT_OUT, Fate.TAKEN);
+        assertThat(steps).extracting(Step::outcome).containsExactly(ImportOutcome.LEFT_OUT, ImportOutcome.TAKEN);
         assertThat(plan(
                         false,
                         List.of(throttle("Archiver", 0.1, 0), throttle("archiver", 0.5, 0)),
                         List.of(throttle("archiver", 1, 0))))
                 .as("the one that is here stays")
-                .extracting(Step::fate)
-                .containsExactly(Fate.LEFT_OUT, Fate.DIFFERENT);
+                .extracting(Step::outcome)
+                .containsExactly(ImportOutcome.LEFT_OUT, ImportOutcome.DIFFERENT);
     }
 
     /** Zero minutes would mean for ever. */
     @Test
     void rule_thatEndsSoonOrHasEnded_isLeftOut() {
         for (long left : new long[] {-MINUTE, 0, 1, MINUTE}) {
-            assertThat(only(throttle("a", 1, NOW + left)).fate()).isEqualTo(Fate.LEFT_OUT);
+            assertThat(only(throttle("a", 1, NOW + left)).outcome()).isEqualTo(ImportOutcome.LEFT_OUT);
         }
     }
 
@@ -63,13 +63,14 @@ class RulePlanTest {
                         only(throttle("freno", 1, 0)),
                         only(new ListedRule(false, "a", "mysql/main1", 1, 0, "", false)),
                         only(new ListedRule(true, "db1", null, 1, ListedRule.UNREADABLE, "", false))))
-                .allMatch(step -> step.fate() == Fate.LEFT_OUT && !step.why().isEmpty());
+                .allMatch(step ->
+                        step.outcome() == ImportOutcome.LEFT_OUT && !step.why().isEmpty());
         assertThat(new RulePlan(false, false, NOW)
                         .steps(List.of(throttle("all", 1, 0)), List.of())
                         .getFirst()
-                        .fate())
+                        .outcome())
                 .as("from another node of this freno")
-                .isEqualTo(Fate.TAKEN);
+                .isEqualTo(ImportOutcome.TAKEN);
     }
 
     @Test
@@ -77,14 +78,18 @@ class RulePlanTest {
         ListedRule there = throttle("Billing", 0.5, NOW + 10 * MINUTE);
         assertThat(plan(false, List.of(there), List.of(throttle("billing", 0.5, NOW + 9 * MINUTE))))
                 .singleElement()
-                .matches(step -> step.fate() == Fate.SAME);
+                .matches(step -> step.outcome() == ImportOutcome.SAME);
     }
 
     @Test
     void rule_thatIsAnotherOneHere_staysUnlessItShallBeReplaced() {
         List<ListedRule> there = List.of(throttle("a", 1, 0));
         List<ListedRule> here = List.of(throttle("a", 0.5, 0), throttle("b", 1, 0));
-        assertThat(plan(false, there, here)).extracting(Step::fate).containsExactly(Fate.DIFFERENT, Fate.ONLY_HERE);
-        assertThat(plan(true, there, here)).extracting(Step::fate).containsExactly(Fate.TAKEN, Fate.ONLY_HERE);
+        assertThat(plan(false, there, here))
+                .extracting(Step::outcome)
+                .containsExactly(ImportOutcome.DIFFERENT, ImportOutcome.ONLY_HERE);
+        assertThat(plan(true, there, here))
+                .extracting(Step::outcome)
+                .containsExactly(ImportOutcome.TAKEN, ImportOutcome.ONLY_HERE);
     }
 }

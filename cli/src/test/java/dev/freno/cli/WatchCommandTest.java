@@ -38,7 +38,7 @@ class WatchCommandTest {
         """;
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    private final Situation now = new Situation();
+    private final NodeStatus now = new NodeStatus();
 
     private WatchCommand.View view(int columns, int rows) {
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
@@ -49,7 +49,7 @@ class WatchCommandTest {
     /** The lines on the screen, without what moves the cursor. */
     private List<String> show(WatchCommand.View view, String message) {
         bytes.reset();
-        now.take(Objects.requireNonNull(Fields.of(message)));
+        now.applyMessage(Objects.requireNonNull(Fields.of(message)));
         view.show(now, null);
         return bytes.toString(StandardCharsets.UTF_8)
                 .replaceAll("\u001b\\[[0-9;?]*[A-Za-z]", "")

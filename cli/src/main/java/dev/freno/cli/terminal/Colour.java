@@ -2,7 +2,7 @@ package dev.freno.cli.terminal;
 
 import java.util.regex.Pattern;
 
-/** The colours that every terminal has; which shade is up to its user. */
+/** The basic ANSI text colours, and bold. The terminal's theme decides the exact shades. */
 public enum Colour {
     RED(31),
     GREEN(32),
@@ -10,7 +10,7 @@ public enum Colour {
     GREY(90),
     BOLD(1);
 
-    /** What switches one of them on, or all off. */
+    /** Matches the ANSI escape sequences that set one of these colours or reset the colour. */
     static final Pattern CODE = Pattern.compile("\u001b\\[(?:0|1|31|32|33|90)m");
 
     private final int code;
@@ -19,7 +19,7 @@ public enum Colour {
         this.code = code;
     }
 
-    /** The text with what switches the colour on and off around it. */
+    /** Wraps the text in the ANSI escape sequences that set and reset this colour. */
     String on(String text) {
         return "\u001b[" + code + "m" + text + "\u001b[0m";
     }

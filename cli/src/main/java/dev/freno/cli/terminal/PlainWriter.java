@@ -4,8 +4,9 @@ import dev.freno.server.config.PlainText;
 import java.io.PrintWriter;
 
 /**
- * An output for people. Names, reasons and errors come from databases and other programs, so they are printed as {@link PlainText}: {@link
- * #println(String)} prints one line whatever is in it, at once, and {@link #print(String)} keeps line breaks.
+ * A writer that sanitizes text with {@link PlainText}, because names and errors from databases may contain terminal
+ * control characters. {@link #println(String)} always prints and flushes a single line; {@link #print(String)} keeps
+ * line breaks.
  */
 public final class PlainWriter extends PrintWriter {
     public PlainWriter(PrintWriter out) {

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Rows of cells below their headings, in columns. For one thread. */
+/** A text table with headings and left-aligned columns. Not thread-safe. */
 public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -15,7 +15,7 @@ public final class Table {
         add(headings);
     }
 
-    /** Adds a row, which has a cell for each heading. */
+    /** Adds a row, which must have one cell for each heading. */
     public void add(String... cells) {
         rows.add(Arrays.stream(cells).map(PlainText::line).toList());
     }
@@ -24,7 +24,7 @@ public final class Table {
         lines().forEach(out::println);
     }
 
-    /** Prints it, or a sentence where there are only headings. */
+    /** Prints the table, or the message {@code none} if the table has no rows. */
     public void print(PrintWriter out, String none) {
         if (rows.size() == 1) {
             out.println(none);
@@ -33,7 +33,7 @@ public final class Table {
         }
     }
 
-    /** The headings, and a line for each row. */
+    /** Returns the table as aligned lines, beginning with the headings. */
     public List<String> lines() {
         int[] widths = IntStream.range(0, rows.getFirst().size())
                 .map(column -> rows.stream()

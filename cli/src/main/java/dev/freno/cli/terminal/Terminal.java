@@ -9,10 +9,10 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 
 /**
- * An output that may be a terminal. On one it is {@link #isLive() live}: {@link #redraw} replaces what it drew before, and
- * lines are cut at the window's edge. Elsewhere lines are plain, and there is nothing to redraw.
+ * An output stream that supports progress displays. On an interactive terminal, {@link #redraw} replaces the previous
+ * frame and truncates lines to the window's width. In a pipe or file, only plain lines are written.
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  */
 public final class Terminal implements AutoCloseable {
     private static final String HIDE_CURSOR = "\u001b[?25l";
@@ -27,9 +27,9 @@ public final class Terminal implements AutoCloseable {
     private List<String> drawn = List.of();
 
     /**
-     * Any output.
+     * Wraps an output stream.
      *
-     * @param window its size; empty where it cannot be told
+     * @param window supplies the window's size, or empty if the size is unknown
      */
     public Terminal(PrintStream out, boolean live, boolean coloured, Supplier<Optional<WindowSize>> window) {
         this.out = out;
@@ -39,10 +39,10 @@ public final class Terminal implements AutoCloseable {
     }
 
     /**
-     * The standard output.
+     * Returns a terminal for standard output.
      *
-     * @param plain whether it shall be plain even if it is a terminal
-     * @param environment where {@code NO_COLOR} and {@code TERM} are looked for
+     * @param plain whether to disable colours and redrawing even on an interactive terminal
+     * @param environment the environment variables, for {@code NO_COLOR} and {@code TERM}
      */
     public static Terminal standard(boolean plain, Map<String, String> environment) {
         boolean live = !plain
@@ -51,39 +51,39 @@ public final class Terminal implements AutoCloseable {
         Terminal terminal = new Terminal(
                 System.out, live, environment.getOrDefault("NO_COLOR", "").isEmpty(), WindowSize::now);
         if (live) {
-            Runtime.getRuntime().addShutdownHook(new Thread(terminal::leave)); // also after Ctrl-C
+            Runtime.getRuntime().addShutdownHook(new Thread(terminal::restoreCursor)); // also after Ctrl-C
         }
         return terminal;
     }
 
-    /** Whether {@link #redraw} does anything. */
+    /** Whether the output is an interactive terminal, on which {@link #redraw} works. */
     public boolean isLive() {
         return live;
     }
 
-    /** Whether nobody reads any more, as after {@code | head}. */
+    /** Whether writing has failed, for example because the output was piped to {@code head}, which has exited. */
     public boolean isGone() {
         return out.checkError();
     }
 
-    /** As it is now: people resize windows. */
+    /** Returns the window's current size, which changes when the user resizes it; 80 by 24 without a terminal. */
     public WindowSize size() {
         return live ? window.get().orElse(WindowSize.USUAL) : WindowSize.USUAL;
     }
 
-    /** The text in a colour, where colours are shown. */
+    /** Returns the text in the given colour, or unchanged if colours are disabled. */
     public String paint(Colour colour, String text) {
         return coloured ? colour.on(text) : text;
     }
 
-    /** Prints a line that stays, in place of what {@link #redraw} has drawn. */
+    /** Erases the frame that {@link #redraw} drew, and prints a permanent line. */
     public void say(String line) {
         erase();
-        out.println(plain(line));
+        out.println(sanitizeKeepingColours(line));
         out.flush();
     }
 
-    /** Draws these lines in place of those drawn before; the first ones are left out where the window is too low. */
+    /** Replaces the previous frame with these lines. If the window is too short, the first lines are omitted. */
     public void redraw(List<String> lines) {
         if (!live) {
             return;
@@ -91,9 +91,9 @@ public final class Terminal implements AutoCloseable {
         WindowSize size = size();
         int height = Math.max(1, size.rows() - 1);
         List<String> shown = lines.subList(Math.max(0, lines.size() - height), lines.size()).stream()
-                .map(line -> shortened(plain(line), size.columns() - 1))
+                .map(line -> shortened(sanitizeKeepingColours(line), size.columns() - 1))
                 .toList();
-        StringBuilder frame = new StringBuilder(HIDE_CURSOR).append(back(size));
+        StringBuilder frame = new StringBuilder(HIDE_CURSOR).append(cursorToFrameTop(size));
         shown.forEach(line -> frame.append(CLEAR_LINE).append(line).append('\n'));
         out.print(frame.append(CLEAR_BELOW));
         out.flush();
@@ -102,21 +102,24 @@ public final class Terminal implements AutoCloseable {
 
     private void erase() {
         if (!drawn.isEmpty()) {
-            out.print(back(size()) + CLEAR_BELOW + SHOW_CURSOR);
+            out.print(cursorToFrameTop(size()) + CLEAR_BELOW + SHOW_CURSOR);
             drawn = List.of();
         }
     }
 
-    /** To the first of the lines drawn. Terminals break lines anew when their window has become narrower. */
-    private String back(WindowSize size) {
+    /**
+     * Returns the escape sequence that moves the cursor to the top of the frame, allowing for lines rewrapped after a
+     * resize.
+     */
+    private String cursorToFrameTop(WindowSize size) {
         int rows = drawn.stream()
-                .mapToInt(line -> 1 + Math.max(0, length(line) - 1) / size.columns())
+                .mapToInt(line -> 1 + Math.max(0, visibleLength(line) - 1) / size.columns())
                 .sum();
         return rows == 0 ? "" : "\r\u001b[" + Math.min(rows, size.rows() - 1) + "A";
     }
 
-    /** A line as {@link PlainText} but for the colours that {@link #paint} gives. */
-    private static String plain(String line) {
+    /** Sanitizes a line with {@link PlainText}, but keeps the colour codes that {@link #paint} added. */
+    private static String sanitizeKeepingColours(String line) {
         StringBuilder plain = new StringBuilder();
         Matcher colour = Colour.CODE.matcher(line);
         int from = 0;
@@ -127,16 +130,16 @@ public final class Terminal implements AutoCloseable {
         return plain.append(PlainText.lines(line.substring(from))).toString();
     }
 
-    private static int length(String line) {
+    private static int visibleLength(String line) {
         return Colour.CODE.matcher(line).replaceAll("").length();
     }
 
-    /** A line with a mark at its end if some of it did not fit into so many columns. */
+    /** Truncates a line to the given width, and ends it with an ellipsis if text was removed. */
     public static String shortened(String line, int columns) {
-        return length(line) <= columns ? line : cut(line, columns - 1) + "…";
+        return visibleLength(line) <= columns ? line : cut(line, columns - 1) + "…";
     }
 
-    /** As much of a line as fits into so many columns; what sets colours takes none and stays. */
+    /** Truncates a line to the given width. Colour codes take no width, and are all kept. */
     static String cut(String line, int columns) {
         StringBuilder cut = new StringBuilder();
         Matcher control = Colour.CODE.matcher(line);
@@ -151,13 +154,13 @@ public final class Terminal implements AutoCloseable {
         return cut.append(line, from, Math.min(line.length(), from + left)).toString();
     }
 
-    /** A picture that is still there stays, and the prompt follows on a line of its own. */
-    private void leave() {
+    /** Shows the cursor again at exit. The last frame stays visible, and the shell prompt starts on a new line. */
+    private void restoreCursor() {
         out.print(drawn.isEmpty() ? SHOW_CURSOR : SHOW_CURSOR + '\n');
         out.flush();
     }
 
-    /** Takes away what was drawn last. */
+    /** Erases the last frame that {@link #redraw} drew. */
     @Override
     public void close() {
         erase();

@@ -15,15 +15,15 @@ import java.util.Optional;
  * @param rows how many lines it shows
  */
 public record WindowSize(int columns, int rows) {
-    /** What terminals have had for ever, for outputs without a window. */
+    /** The traditional terminal size, assumed if the output is not a terminal. */
     public static final WindowSize USUAL = new WindowSize(80, 24);
 
     private static final int STANDARD_OUTPUT = 1;
 
-    /** Of Linux. */
+    /** The Linux ioctl request that returns a terminal's window size. */
     private static final long TIOCGWINSZ = 0x5413;
 
-    /** Asks the kernel, at little cost; empty where the standard output is no terminal or tells no size. */
+    /** Reads the window size with a cheap ioctl. Empty if standard output is not a terminal or has no size. */
     static Optional<WindowSize> now() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment answer = arena.allocate(ValueLayout.JAVA_SHORT, 4);
@@ -36,7 +36,7 @@ public record WindowSize(int columns, int rows) {
         }
     }
 
-    /** Made when it is first needed. */
+    /** Holds the native handle of {@code ioctl}, so that it is linked only on first use. */
     private static final class Ioctl {
         @SuppressWarnings("restricted")
         static final MethodHandle HANDLE = Linker.nativeLinker()

@@ -6,7 +6,7 @@ import java.time.ZoneId;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Amounts and times as people read them, the same as on the node's page. */
+/** Formats numbers, durations and times for display, in the same way as the node's web page. */
 public final class Words {
     private static final long SECOND = 1_000;
     private static final long MINUTE = 60 * SECOND;
@@ -15,9 +15,9 @@ public final class Words {
     private Words() {}
 
     /**
-     * 0.4 s, 31 s, 12 min; 34 MB; 51 %; or 812 where it is none of these.
+     * Formats a metric value with its unit, such as "0.4 s", "12 min", "34 MB" or "51 %".
      *
-     * @param unit {@code s} for seconds, {@code B} for bytes, {@code %} for a share of 1
+     * @param unit {@code s} for seconds, {@code B} for bytes, {@code %} for a fraction of 1; otherwise a plain number
      */
     public static String amount(@Nullable Double value, String unit) {
         if (value == null) {
@@ -37,7 +37,7 @@ public final class Words {
                 : (value < 10 ? tenths(value) : "" + Math.round(value)) + " s";
     }
 
-    /** A threshold, as it was configured. */
+    /** Formats a threshold with its unit. Unlike measured values, seconds keep up to three decimals. */
     public static String threshold(double value, String unit) {
         return unit.equals("B") || unit.equals("%")
                 ? amount(value, unit)
@@ -48,32 +48,33 @@ public final class Words {
         return Double.toString(Math.round(value * 10) / 10.0);
     }
 
-    /** Without more digits than anybody needs. */
+    /** Formats a number with at most three decimals, and with none from 100 upwards. */
     public static String number(double value) {
         double rounded = Math.abs(value) >= 100 ? Math.rint(value) : Math.rint(value * 1_000) / 1_000;
         return rounded == Math.rint(rounded) ? Long.toString((long) rounded) : Double.toString(rounded);
     }
 
-    /** 12 s, 20 min, 3 h 05 min. */
+    /** Formats a duration, such as "12 s", "20 min" or "3 h 05 min". */
     public static String span(long millis) {
         long minutes = Math.round((double) millis / MINUTE);
         if (millis < MINUTE) {
             return Math.max(0, millis / SECOND) + " s";
         }
-        return minutes < 90 ? minutes + " min" : minutes / 60 + " h " + two(minutes % 60) + " min";
+        return minutes < 90 ? minutes + " min" : minutes / 60 + " h " + padToTwoDigits(minutes % 60) + " min";
     }
 
-    /** The time of day here, and the day before it unless it is today's. */
+    /** Formats an instant as local time of day, preceded by the date unless the date is today. */
     public static String time(long epochMillis) {
         LocalDateTime time = LocalDateTime.ofInstant(Instant.ofEpochMilli(epochMillis), ZoneId.systemDefault());
-        String clock = two(time.getHour()) + ":" + two(time.getMinute()) + ":" + two(time.getSecond());
+        String clock = padToTwoDigits(time.getHour()) + ":" + padToTwoDigits(time.getMinute()) + ":"
+                + padToTwoDigits(time.getSecond());
         return time.toLocalDate()
                         .equals(LocalDateTime.now(ZoneId.systemDefault()).toLocalDate())
                 ? clock
                 : time.toLocalDate() + " " + clock;
     }
 
-    /** A sentence of the node, with its instants as times here. */
+    /** Replaces the UTC timestamps in a node's message with local times. */
     public static String local(String sentence) {
         return INSTANT.matcher(sentence).replaceAll(found -> time(millis(found.group())));
     }
@@ -91,14 +92,14 @@ public final class Words {
         return Math.round(share * 100) + " %";
     }
 
-    /** Who did something, and why, as far as it was said, to follow it. */
+    /** Formats the author and reason of a rule or event as " (alice: maintenance)". Empty parts are omitted. */
     public static String origin(String by, String reason) {
         return by.isEmpty() && reason.isEmpty()
                 ? ""
                 : " (" + by + (by.isEmpty() || reason.isEmpty() ? "" : ": ") + reason + ")";
     }
 
-    private static String two(long number) {
+    private static String padToTwoDigits(long number) {
         return number < 10 ? "0" + number : "" + number;
     }
 }

@@ -32,7 +32,10 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
     enum Outcome {
         /** {@code SHOW REPLICAS} has returned the replicas, possibly none. */
         LISTED,
-        /** MariaDB's {@code Slaves_connected} is 0. Any account may read it, so the right to list is still unknown. */
+        /**
+         * MariaDB's {@code Slaves_connected} is 0. Any account may read that variable, so the privilege to list
+         * replicas is untested.
+         */
         NONE_CONNECTED,
         /** The server has replicas that freno cannot list. */
         REFUSED,
@@ -46,7 +49,10 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
      * @param host empty if the replica has no {@code report_host}
      */
     record Entry(String serverId, String host, int port) {
-        /** Names the replica if its address is unknown. {@code --ignore} and {@code freno skip-host} take this name. */
+        /**
+         * Returns a name for a replica whose address is unknown, for use with {@code --ignore} and
+         * {@code freno skip-host}.
+         */
         String placeholder() {
             return placeholder(serverId);
         }
@@ -56,7 +62,8 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
         }
 
         /**
-         * Where the replica may be. Without {@code report_host}, each host that reads the binary log is a candidate.
+         * Returns the replica's possible addresses: its {@code report_host}, or else every host that reads the binary
+         * log.
          */
         List<InstanceKey> candidateAddresses(Connection source) throws SQLException {
             List<String> hosts = !host.isEmpty()
@@ -117,13 +124,17 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
                 port == 0 ? database.url().kind().port() : port);
     }
 
-    /** {@code SHOW REPLICAS} does not list the members of group replication. Returns empty if there are no others. */
+    /**
+     * Returns an error text if the server has group replication peers, which {@code SHOW REPLICAS} omits; otherwise
+     * empty.
+     */
     private static String findGroupProblem(Connection source) throws SQLException {
         try {
             int members = Sql.rows(source, GROUP_MEMBERS).size();
             return members > 1 ? "is in a group of " + members + " servers: name the others with --replica" : "";
         } catch (SQLException refused) {
-            // Every account may read the variable, which does not exist without the plugin.
+            // Fall back to the group's name, which every account may read. That variable does not exist without the
+            // plugin.
             return Database.value(source, Database.GROUP).isEmpty()
                     ? ""
                     : "is in a group, and the account may not ask for its members: name the others with --replica";
@@ -160,7 +171,7 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
                 + ")";
     }
 
-    /** How to let freno find the address of a replica. */
+    /** Returns advice for a replica whose address freno cannot find, such as setting {@code report_host}. */
     static String adviseOnAddresses(Database database, Connection source) throws SQLException {
         return "set report_host and report_port on each replica, name them with --replica, or let freno see their"
                 + " connections: " + database.grant(source, Right.SEE_SESSIONS);

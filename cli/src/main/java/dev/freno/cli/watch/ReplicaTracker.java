@@ -27,18 +27,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe. {@link #refresh} blocks for some seconds for each server that does not answer.
  */
 final class ReplicaTracker implements AutoCloseable {
-    /** The host that stands for all replicas that a server does not let freno list. */
+    /** The placeholder host name for all replicas that freno is not allowed to list. */
     private static final String UNLISTED = "unlisted-replicas";
 
     private final Database database;
     private final WatchOptions options;
     private final TrackedServer primary;
 
-    /** The database's address first, then the replicas in the order in which they were found. */
+    /** The tracked servers: first the primary of {@code --database}, then the replicas in order of discovery. */
     private final Map<InstanceKey, TrackedServer> servers = new LinkedHashMap<>();
 
     /** The listed replicas that freno has not logged in to, by {@code server_id}. */
-    private final Map<String, Unwatchable> unwatchable = new TreeMap<>();
+    private final Map<String, UnwatchableReplica> unwatchable = new TreeMap<>();
 
     /** When to look again for a listed replica that does not answer at a known address, by {@code server_id}. */
     private final Map<String, RetryTimer> searches = new HashMap<>();
@@ -52,20 +52,20 @@ final class ReplicaTracker implements AutoCloseable {
     private boolean isPrimaryRecognizable;
 
     /**
-     * What the tracker knows.
+     * A snapshot of the discovered replicas.
      *
      * @param replicas the addresses of the replicas that freno can watch, connected or not
      * @param unwatchable a name for each other replica, with the reason why freno cannot watch it
-     * @param promoted those of the replicas that are now writable and have no replication source
+     * @param promoted the replicas that are now writable and have no replication source
      * @param isPrimaryRecognizable see {@link ServerRoles#isRecognizableAsPrimary}
      */
-    record Found(
+    record DiscoveredReplicas(
             List<InstanceKey> replicas,
             Map<InstanceKey, String> unwatchable,
             Set<InstanceKey> promoted,
             boolean isPrimaryRecognizable) {}
 
-    private record Unwatchable(InstanceKey name, String reason) {}
+    private record UnwatchableReplica(InstanceKey name, String reason) {}
 
     ReplicaTracker(Database database, WatchOptions options) {
         this.database = database;
@@ -79,10 +79,10 @@ final class ReplicaTracker implements AutoCloseable {
      *
      * @throws SQLException if the primary cannot be asked
      */
-    Found start() throws SQLException {
-        searchUnanswered(primary, list(primary), new HashSet<>(Set.of(primary.serverId())));
-        Found before;
-        Found latest = found();
+    DiscoveredReplicas start() throws SQLException {
+        searchUnanswered(primary, listReplicas(primary), new HashSet<>(Set.of(primary.serverId())));
+        DiscoveredReplicas before;
+        DiscoveredReplicas latest = snapshot();
         do {
             before = latest;
             latest = refresh();
@@ -91,13 +91,13 @@ final class ReplicaTracker implements AutoCloseable {
     }
 
     /** Lists the replicas of each server once, and logs in to those that are new. */
-    Found refresh() {
+    DiscoveredReplicas refresh() {
         Map<TrackedServer, ReplicaListing> listings = new LinkedHashMap<>();
         Set<String> answeringIds = new HashSet<>();
         for (TrackedServer server : servers.values()) {
             try {
                 if (server.isDue()) {
-                    listings.put(server, list(server));
+                    listings.put(server, listReplicas(server));
                     answeringIds.add(server.serverId());
                 }
             } catch (SQLException failed) {
@@ -113,10 +113,10 @@ final class ReplicaTracker implements AutoCloseable {
                 server.reconnectLater();
             }
         });
-        return found();
+        return snapshot();
     }
 
-    private ReplicaListing list(TrackedServer server) throws SQLException {
+    private ReplicaListing listReplicas(TrackedServer server) throws SQLException {
         Connection connection = server.connection();
         ReplicaListing listing = ReplicaListing.read(database, connection);
         boolean isPrimary = server == primary;
@@ -129,7 +129,8 @@ final class ReplicaTracker implements AutoCloseable {
             server.reconnectLater();
             return new ReplicaListing(Outcome.REFUSED, List.of(), listing.problem());
         }
-        // Unlisted replicas that have merely disconnected go on holding jobs, as listed ones do.
+        // Only a successful listing clears the problem: replicas that could not be listed may merely have disconnected,
+        // and must keep jobs waiting.
         if (listing.outcome() == Outcome.LISTED) {
             listingProblems.remove(server.address());
         }
@@ -170,17 +171,17 @@ final class ReplicaTracker implements AutoCloseable {
         if (unanswered.stream().noneMatch(replica -> searchTimer(replica).isDue())) {
             return;
         }
-        Map<Entry, Unwatchable> notFound = new LinkedHashMap<>();
+        Map<Entry, UnwatchableReplica> notFound = new LinkedHashMap<>();
         Set<InstanceKey> ignoredAddresses = new HashSet<>();
         List<Entry> perhapsIgnored = new ArrayList<>();
         for (Entry replica : unanswered) {
             searchTimer(replica).postpone();
             List<InstanceKey> candidates = replica.candidateAddresses(source.connection());
-            Unwatchable failure = search(replica, candidates, source.connection());
+            UnwatchableReplica failure = searchReplica(replica, candidates, source.connection());
             if (failure == null) {
                 answeringIds.add(replica.serverId());
                 unwatchable.remove(replica.serverId());
-            } else if (!isKnown(replica.serverId())) {
+            } else if (!isTracked(replica.serverId())) {
                 notFound.put(replica, failure);
                 List<InstanceKey> ignored =
                         candidates.stream().filter(options::ignores).toList();
@@ -195,9 +196,11 @@ final class ReplicaTracker implements AutoCloseable {
             perhapsIgnored.forEach(notFound::remove);
             perhapsIgnored.forEach(replica -> unwatchable.remove(replica.serverId()));
         }
-        // A replica keeps its first name, which an operator may have skipped.
+        // An unwatchable replica keeps its first name, because an operator may have used that name in skip-host.
         notFound.forEach((replica, failure) -> unwatchable.merge(
-                replica.serverId(), failure, (earlier, latest) -> new Unwatchable(earlier.name(), latest.reason())));
+                replica.serverId(),
+                failure,
+                (earlier, latest) -> new UnwatchableReplica(earlier.name(), latest.reason())));
         if (!notFound.isEmpty()) {
             source.close(); // so that the next search has the rights that were granted meanwhile
         }
@@ -207,8 +210,11 @@ final class ReplicaTracker implements AutoCloseable {
         return searches.computeIfAbsent(replica.serverId(), _ -> new RetryTimer());
     }
 
-    /** Adds the replica if one of the addresses leads to it, and returns null. Otherwise returns why none does. */
-    private @Nullable Unwatchable search(Entry replica, List<InstanceKey> candidates, Connection source)
+    /**
+     * Tries each candidate address, and tracks the replica at the one with its {@code server_id}. Returns null, or the
+     * reason for failure.
+     */
+    private @Nullable UnwatchableReplica searchReplica(Entry replica, List<InstanceKey> candidates, Connection source)
             throws SQLException {
         List<InstanceKey> untried = candidates.stream()
                 .filter(address -> !servers.containsKey(address) && !options.ignores(address))
@@ -224,15 +230,15 @@ final class ReplicaTracker implements AutoCloseable {
                 continue;
             }
             if (!database.seesPosition(address)) {
-                return new Unwatchable(
+                return new UnwatchableReplica(
                         address,
                         "the account may not read the replication status of " + address + ": "
                                 + database.grant(source, Right.READ_POSITION));
             }
-            add(address, replica.serverId());
+            trackReplica(address, replica.serverId());
             return null;
         }
-        return new Unwatchable(
+        return new UnwatchableReplica(
                 untried.size() == 1 && !failures.isEmpty() ? untried.getFirst() : placeholder(replica.placeholder()),
                 failures.isEmpty()
                         ? "freno finds no address of the replica with server_id " + replica.serverId() + ": "
@@ -241,8 +247,8 @@ final class ReplicaTracker implements AutoCloseable {
                                 + String.join(" or ", failures));
     }
 
-    /** Adds a replica. If it was known under another address, such as a pod before its restart, it has moved. */
-    private void add(InstanceKey address, String serverId) {
+    /** Tracks a replica, and drops any old address with the same {@code server_id}, such as that of a restarted pod. */
+    private void trackReplica(InstanceKey address, String serverId) {
         List<TrackedServer> moved = servers.values().stream()
                 .filter(server -> server != primary && server.serverId().equals(serverId))
                 .toList();
@@ -254,7 +260,7 @@ final class ReplicaTracker implements AutoCloseable {
         servers.put(address, new TrackedServer(database, address, serverId));
     }
 
-    private boolean isKnown(String serverId) {
+    private boolean isTracked(String serverId) {
         return servers.values().stream().anyMatch(server -> server.serverId().equals(serverId));
     }
 
@@ -262,17 +268,17 @@ final class ReplicaTracker implements AutoCloseable {
         return new InstanceKey(name, InstanceKey.NO_PORT);
     }
 
-    private Found found() {
+    private DiscoveredReplicas snapshot() {
         Map<InstanceKey, String> reasons = new TreeMap<>();
         unwatchable.forEach((serverId, replica) -> {
-            // Another replica can have turned out to be at the address after which this one was named.
+            // This replica's name is a guessed address, which may have turned out to belong to another replica.
             boolean isTaken = servers.containsKey(replica.name()) || reasons.containsKey(replica.name());
             reasons.put(isTaken ? placeholder(Entry.placeholder(serverId)) : replica.name(), replica.reason());
         });
         if (!listingProblems.isEmpty() && !options.ignored().contains(UNLISTED)) {
             reasons.put(placeholder(UNLISTED), String.join("; ", listingProblems.values()));
         }
-        return new Found(
+        return new DiscoveredReplicas(
                 servers.keySet().stream().skip(1).toList(), reasons, Set.copyOf(promoted), isPrimaryRecognizable);
     }
 

@@ -26,8 +26,8 @@ import java.util.Set;
  */
 public record Replicas(Set<String> connected, List<String> names, List<InstanceKey> logins, String missing) {
     /**
-     * Leaves out logical consumers, which are connected to a database, and programs that only copy the WAL. Without
-     * pg_monitor, {@code state} is null.
+     * Lists PostgreSQL's physical standbys, without logical replication consumers and WAL archivers such as
+     * pg_receivewal. Without pg_monitor, {@code state} is null.
      */
     private static final String STANDBYS = """
             SELECT application_name, host(client_addr) AS address, state FROM pg_stat_replication
@@ -35,12 +35,12 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
               AND pid IN (SELECT pid FROM pg_stat_activity WHERE datid IS NULL)
             """;
 
-    /** Replicas that can all be watched. */
+    /** Returns a result in which freno can watch every replica. */
     public static Replicas watched(List<String> names, List<InstanceKey> logins) {
         return new Replicas(Set.of(), names, logins, "");
     }
 
-    /** Replicas that cannot even be listed. */
+    /** Returns a result for a primary whose replicas cannot be listed, with the reason. */
     public static Replicas missing(String why) {
         return new Replicas(Set.of("unknown"), List.of(), List.of(), why);
     }
@@ -78,19 +78,19 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
         return names.contains(server.toString()) || names.contains(server.host());
     }
 
-    /** The names of the watched replicas that were not watched before. */
+    /** Returns the names of the watched replicas that were not in the earlier listing. */
     public List<String> joinedSince(Replicas before) {
         return names.stream().filter(name -> !before.names.contains(name)).toList();
     }
 
-    /** Whether a new replica cannot be watched. A known replica that refuses logins for a while does not count. */
+    /** Whether a replica has connected since the earlier listing, while some replica cannot be watched. */
     public boolean hasUnwatchedSince(Replicas before) {
         return !missing.isEmpty() && !before.connected.containsAll(connected);
     }
 
     private static Replicas findStandbys(Connection primary) throws SQLException {
         List<Map<String, String>> standbys = Sql.rows(primary, STANDBYS);
-        // The role that logged in can have set another role, whose rights count.
+        // Grants must go to current_user, which differs from the login role after SET ROLE.
         String role = Sql.text(primary, "SELECT quote_ident(current_user)");
         return standbys.stream()
                         .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())
@@ -167,7 +167,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                 listedIds, reached.stream().map(InstanceKey::toString).toList(), reached, isComplete ? "" : missing);
     }
 
-    /** For example: replicas db2, db3 and db4:3307. Usual ports are left out. */
+    /** Formats names as "replicas db2, db3 and db4:3307", without the default ports. */
     public static String enumerate(List<String> names) {
         List<String> shown = names.stream()
                 .map(name -> name.replaceFirst(":(3306|5432)$", ""))

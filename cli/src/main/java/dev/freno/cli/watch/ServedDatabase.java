@@ -3,7 +3,7 @@ package dev.freno.cli.watch;
 import dev.freno.cli.login.Database;
 import dev.freno.cli.login.DatabaseUrl;
 import dev.freno.cli.terminal.Words;
-import dev.freno.cli.watch.ReplicaTracker.Found;
+import dev.freno.cli.watch.ReplicaTracker.DiscoveredReplicas;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
 import dev.freno.server.FrenoServer;
@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class ServedDatabase implements AutoCloseable {
     private static final Duration LISTING_INTERVAL = Duration.ofSeconds(1);
 
-    /** Skips are noticed on a thread of their own, because a listing can wait seconds for a server that is down. */
+    /**
+     * How often the store is compared with the discovered and skipped hosts. This runs on its own thread, because
+     * listing replicas can block for seconds.
+     */
     private static final Duration CHANGE_INTERVAL = Duration.ofMillis(100);
 
     private final Database database;
@@ -42,20 +45,24 @@ public final class ServedDatabase implements AutoCloseable {
     /** The standbys that a PostgreSQL primary reported at the start, or the replicas that {@code --replica} names. */
     private final Replicas atStart;
 
-    /** Null if the hosts never change: they are named, or the primary reports the lag of its standbys to the node. */
+    /**
+     * Discovers new MySQL replicas. Null with {@code --replica}, and on PostgreSQL, whose primary reports its standbys'
+     * lag.
+     */
     private final @Nullable ReplicaTracker tracker;
 
     private final List<Worker> workers = new ArrayList<>();
-    private volatile Found found;
-    private volatile Hosts served;
+    private volatile DiscoveredReplicas found;
+    private volatile StoreHosts served;
 
     /**
-     * What the store is built from.
+     * The hosts from which the store's configuration is built.
      *
-     * @param lonePrimary a MySQL primary that is the only host which is not skipped, so that there is no lag to
+     * @param lonePrimary the MySQL primary if all other hosts are skipped or absent, so that there is no lag to
      *     measure; otherwise null
      */
-    private record Hosts(Found found, @Nullable InstanceKey lonePrimary) {}
+    private record StoreHosts(
+            DiscoveredReplicas found, @Nullable InstanceKey lonePrimary) {}
 
     private ServedDatabase(Database database, WatchOptions options, Connection primary) throws SQLException {
         this.database = database;
@@ -65,7 +72,7 @@ public final class ServedDatabase implements AutoCloseable {
         this.atStart =
                 tracker == null ? Replicas.of(database, primary, options) : Replicas.watched(List.of(), List.of());
         this.found = tracker == null
-                ? new Found(
+                ? new DiscoveredReplicas(
                         atStart.logins(),
                         Map.of(),
                         Set.of(),
@@ -94,20 +101,20 @@ public final class ServedDatabase implements AutoCloseable {
         return database.url().kind() == DatabaseUrl.Kind.MYSQL;
     }
 
-    private Hosts hosts(Predicate<InstanceKey> isSkipped) {
-        Found latest = found;
+    private StoreHosts hosts(Predicate<InstanceKey> isSkipped) {
+        DiscoveredReplicas latest = found;
         InstanceKey address = database.url().server();
         List<InstanceKey> replicas =
                 replicaHosts(latest).filter(isSkipped.negate()).toList();
         if (isMySql() && replicas.isEmpty()) {
-            return new Hosts(latest, address);
+            return new StoreHosts(latest, address);
         }
         boolean isAloneAfterFailover =
                 replicas.size() == 1 && latest.promoted().containsAll(replicas) && isSkipped.test(address);
-        return new Hosts(latest, isAloneAfterFailover ? replicas.getFirst() : null);
+        return new StoreHosts(latest, isAloneAfterFailover ? replicas.getFirst() : null);
     }
 
-    private static Stream<InstanceKey> replicaHosts(Found found) {
+    private static Stream<InstanceKey> replicaHosts(DiscoveredReplicas found) {
         return Stream.concat(found.replicas().stream(), found.unwatchable().keySet().stream());
     }
 
@@ -121,9 +128,9 @@ public final class ServedDatabase implements AutoCloseable {
      * @throws IllegalArgumentException if the database's name cannot be that of a store
      */
     public StoreConfig store() {
-        Hosts hosts = served;
+        StoreHosts hosts = served;
         if (hosts.lonePrimary() != null) {
-            // The lag of 0 is the Value of checks, which clients read as seconds.
+            // Without replicas, report a constant lag of 0, because clients read the Value of a check as seconds.
             return withoutReplicas(hosts.lonePrimary())
                     .withMetric("lag", "MetricQuery", "select 0")
                     .withLoadMetric()
@@ -143,7 +150,7 @@ public final class ServedDatabase implements AutoCloseable {
      * @param indent what each line but the first begins with
      */
     public String toJson(Map<String, Object> login, String indent) {
-        Hosts hosts = served;
+        StoreHosts hosts = served;
         return (hosts.lonePrimary() != null
                         ? withoutReplicas(hosts.lonePrimary()).withLoadInsteadOfLag()
                         : withReplicas(hosts.found()))
@@ -154,21 +161,20 @@ public final class ServedDatabase implements AutoCloseable {
         return new StoreDefinition(database, key().name(), List.of(primary), options);
     }
 
-    private StoreDefinition withReplicas(Found replicas) {
+    private StoreDefinition withReplicas(DiscoveredReplicas replicas) {
         StoreDefinition definition = new StoreDefinition(database, key().name(), addresses(replicas), options);
         if (!isMySql()) {
             return options.replicas().isEmpty()
                     ? definition.withMetric("standbys", "MetricQuery", "standbys-until-skipped")
                     : definition;
         }
-        // The node follows a failover only if it finds the primary itself. For that, it needs a replica that it can
-        // ask.
+        // The node follows a failover only if it detects the primary itself, which needs a replica that it can probe.
         return replicas.isPrimaryRecognizable() && !replicas.replicas().isEmpty()
                 ? definition
                 : definition.withFixedPrimary();
     }
 
-    private List<InstanceKey> addresses(Found replicas) {
+    private List<InstanceKey> addresses(DiscoveredReplicas replicas) {
         return Stream.concat(Stream.of(database.url().server()), replicaHosts(replicas))
                 .toList();
     }
@@ -201,9 +207,7 @@ public final class ServedDatabase implements AutoCloseable {
                 : List.of(database.url().server() + " " + atStart.missing());
     }
 
-    /**
-     * The lines that the service prints at its start about replicas that hold all jobs because they cannot be watched.
-     */
+    /** Returns the startup warnings about replicas that cannot be watched, and so block all jobs. */
     public List<String> warnings() {
         return atStart.missing().isEmpty()
                 ? found.unwatchable().entrySet().stream()
@@ -232,8 +236,8 @@ public final class ServedDatabase implements AutoCloseable {
             repeat("freno-replicas", LISTING_INTERVAL, () -> found = running.refresh());
         }
         repeat("freno-store", CHANGE_INTERVAL, () -> {
-            Hosts before = served;
-            Hosts latest = hosts(isSkipped);
+            StoreHosts before = served;
+            StoreHosts latest = hosts(isSkipped);
             if (!latest.equals(before)) {
                 served = latest;
                 reload.run();
@@ -248,7 +252,7 @@ public final class ServedDatabase implements AutoCloseable {
         worker.repeatAfter(interval, step);
     }
 
-    private void printChanges(Found before, Found latest, Consumer<String> print) {
+    private void printChanges(DiscoveredReplicas before, DiscoveredReplicas latest, Consumer<String> print) {
         if (!latest.replicas().equals(before.replicas())) {
             print.accept(describeReplicas());
         }

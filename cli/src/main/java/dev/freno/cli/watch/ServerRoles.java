@@ -14,9 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure that a job writes to the primary, and that the servers that it is to watch replicate from there.
- * Rows that are deleted on a replica alone stop its replication sooner or later, and what does not replicate is never
- * behind.
+ * Verifies that a job writes to the primary, and that the watched servers replicate from that primary. Deleting rows on
+ * a replica eventually breaks its replication, and an unrelated server never shows the job's lag.
  */
 public final class ServerRoles {
     private static final String STANDBY = "SELECT pg_is_in_recovery()";
@@ -24,29 +23,31 @@ public final class ServerRoles {
     private static final String SENDER =
             "SELECT sender_host || ':' || sender_port FROM pg_stat_wal_receiver WHERE sender_host NOT LIKE '/%'";
 
-    /** Replicas of replicas are replicas, too. */
-    private static final int MOST_STEPS = 5;
+    /** The maximum depth of a replication chain that is searched for the primary. */
+    private static final int MAX_CHAIN_DEPTH = 5;
 
     private ServerRoles() {}
 
-    /** Where a server of MySQL or MariaDB gets its data from. */
-    private record Source(InstanceKey address, String number) {}
+    /** The address and {@code server_id} of a MySQL or MariaDB replication source. */
+    private record ReplicationSource(InstanceKey address, String serverId) {}
 
     /**
-     * Who a server of MySQL or MariaDB is.
+     * The {@code server_id} and replication group of a MySQL or MariaDB server.
      *
-     * @param group whose members replicate from each other; empty without one
+     * @param group the name of its group in group replication; empty without one
      */
-    private record Identity(String number, String group) {
-        static Identity of(Connection connection) throws SQLException {
-            return new Identity(Sql.text(connection, "SELECT @@server_id"), Database.value(connection, Database.GROUP));
+    private record ServerIdentity(String serverId, String group) {
+        static ServerIdentity of(Connection connection) throws SQLException {
+            return new ServerIdentity(
+                    Sql.text(connection, "SELECT @@server_id"), Database.value(connection, Database.GROUP));
         }
     }
 
     /**
-     * Asks all of these servers. For the time before a job starts.
+     * Verifies before a job starts that {@code --database} is a primary, and that each {@code --replica} replicates
+     * from it.
      *
-     * @throws IOException if one of them has another role, with what to write instead
+     * @throws IOException if a server has another role; the message suggests a correction
      */
     public static void require(Database database, WatchOptions options) throws SQLException, IOException {
         try (Connection connection = database.connect()) {
@@ -69,14 +70,14 @@ public final class ServerRoles {
      * names.
      */
     static boolean isRecognizableAsPrimary(Connection connection, WatchOptions options) throws SQLException {
-        List<Source> sources = sources(connection);
+        List<ReplicationSource> sources = readReplicationSources(connection);
         return sources != null && sources.stream().noneMatch(source -> options.ignores(source.address));
     }
 
     /** Whether a MySQL or MariaDB server is writable and has no replication source, as after a promotion. */
     static boolean isWritableWithoutSource(Connection connection) throws SQLException {
         return Sql.text(connection, "SELECT @@global.read_only").matches("0|OFF")
-                && List.of().equals(sources(connection));
+                && List.of().equals(readReplicationSources(connection));
     }
 
     private static void requirePostgreSqlPrimary(Database database, Connection connection)
@@ -97,12 +98,12 @@ public final class ServerRoles {
     private static void requireMySqlPrimary(Database database, Connection connection, List<String> ignored)
             throws SQLException, IOException {
         InstanceKey server = database.url().server();
-        Identity identity = Identity.of(connection);
-        List<Source> sources = sources(connection);
-        for (Source source : sources == null ? List.<Source>of() : sources) {
-            // Two primaries can replicate from each other.
+        ServerIdentity identity = ServerIdentity.of(connection);
+        List<ReplicationSource> sources = readReplicationSources(connection);
+        for (ReplicationSource source : sources == null ? List.<ReplicationSource>of() : sources) {
+            // A primary may have a replication source, if two primaries replicate from each other.
             if (!Replicas.isNamed(source.address, ignored)
-                    && !Boolean.TRUE.equals(follows(database, source.address, identity, MOST_STEPS))) {
+                    && !Boolean.TRUE.equals(replicatesFrom(database, source.address, identity, MAX_CHAIN_DEPTH))) {
                 throw new IOException(server + " is a replica of " + source.address
                         + ": write to that one. If both are primaries, add --ignore " + source.address);
             }
@@ -125,10 +126,13 @@ public final class ServerRoles {
                 isReplica = Sql.text(connection, STANDBY).equals("t")
                         && Sql.text(connection, CLUSTER).equals(Sql.text(primary, CLUSTER));
             } else {
-                Identity identity = Identity.of(primary);
-                Boolean follows = follows(database, replica, identity, MOST_STEPS);
-                // Without the right to ask, at least the primary itself is noticed.
-                isReplica = follows == null ? !Identity.of(connection).number.equals(identity.number) : follows;
+                ServerIdentity identity = ServerIdentity.of(primary);
+                Boolean replicates = replicatesFrom(database, replica, identity, MAX_CHAIN_DEPTH);
+                // If the account may not read the replication status, at least reject a --replica that is the primary
+                // itself.
+                isReplica = replicates == null
+                        ? !ServerIdentity.of(connection).serverId.equals(identity.serverId)
+                        : replicates;
             }
         } catch (SQLException refused) {
             throw new IOException(
@@ -146,38 +150,47 @@ public final class ServerRoles {
         }
     }
 
-    /** Whether a server gets the data of another one, perhaps through others; null if the account may not ask. */
-    private static @Nullable Boolean follows(Database database, InstanceKey server, Identity other, int steps) {
-        List<Source> sources;
+    /**
+     * Whether {@code server} replicates from {@code other}, directly or through relays. Null if the server is
+     * unreachable or the account may not read its replication status.
+     */
+    private static @Nullable Boolean replicatesFrom(
+            Database database, InstanceKey server, ServerIdentity other, int steps) {
+        List<ReplicationSource> sources;
         try (Connection connection = database.connect(server)) {
-            Identity identity = Identity.of(connection);
+            ServerIdentity identity = ServerIdentity.of(connection);
             if (!identity.group.isEmpty() && identity.group.equals(other.group)) {
                 return !identity.equals(other);
             }
-            sources = sources(connection);
+            sources = readReplicationSources(connection);
         } catch (SQLException unreachable) {
             return null;
         }
         return sources == null
                 ? null
                 : sources.stream()
-                        .anyMatch(source -> source.number.equals(other.number)
+                        .anyMatch(source -> source.serverId.equals(other.serverId)
                                 || (steps > 1
-                                        && Boolean.TRUE.equals(follows(database, source.address, other, steps - 1))));
+                                        && Boolean.TRUE.equals(
+                                                replicatesFrom(database, source.address, other, steps - 1))));
     }
 
-    /** Those of all channels, running or not, but for the group's own; null if the account may not ask. */
-    private static @Nullable List<Source> sources(Connection connection) throws SQLException {
+    /**
+     * Returns the sources of all replication channels, running or stopped, except those of group replication. Null if
+     * the account may not read the replication status.
+     */
+    private static @Nullable List<ReplicationSource> readReplicationSources(Connection connection) throws SQLException {
         try {
             List<Map<String, String>> channels = Database.isMariaDb(connection)
                     ? Sql.rows(connection, "SHOW ALL SLAVES STATUS")
                     : Database.rows(connection, "SHOW REPLICA STATUS", "SHOW SLAVE STATUS");
             return channels.stream()
                     .filter(channel -> !channel.getOrDefault("channel_name", "").startsWith("group_replication_")
-                            && !value(channel, "host").isEmpty())
-                    .map(channel -> new Source(
-                            new InstanceKey(value(channel, "host"), Integer.parseInt(value(channel, "port"))),
-                            value(channel, "server_id")))
+                            && !sourceColumn(channel, "host").isEmpty())
+                    .map(channel -> new ReplicationSource(
+                            new InstanceKey(
+                                    sourceColumn(channel, "host"), Integer.parseInt(sourceColumn(channel, "port"))),
+                            sourceColumn(channel, "server_id")))
                     .toList();
         } catch (SQLException refused) {
             if (refused.getErrorCode() != Database.MISSING_RIGHT_IN_MYSQL) {
@@ -187,11 +200,13 @@ public final class ServerRoles {
         }
     }
 
-    private static String value(Map<String, String> channel, String name) {
+    private static String sourceColumn(Map<String, String> channel, String name) {
         return channel.getOrDefault("source_" + name, channel.getOrDefault("master_" + name, ""));
     }
 
-    /** MariaDB reports this to every account, MySQL to none. */
+    /**
+     * Whether {@code Slave_running} is ON. MariaDB shows this status variable to every account; MySQL does not have it.
+     */
     private static boolean isReplicating(Connection connection) throws SQLException {
         return Database.value(connection, "SHOW GLOBAL STATUS LIKE 'Slave_running'")
                 .equals("ON");

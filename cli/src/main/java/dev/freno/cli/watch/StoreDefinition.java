@@ -65,7 +65,8 @@ public final class StoreDefinition {
     }
 
     /**
-     * Adds the metric {@code load}, for a MySQL server without watched replicas. {@code --ignore load} only watches it.
+     * Adds the metric {@code load} ({@code Threads_running}), for a MySQL server without watched replicas. With
+     * {@code --ignore load}, the metric is recorded but never refuses writes.
      */
     public StoreDefinition withLoadMetric() {
         return withMetric("load", "MetricQuery", "threads-running")

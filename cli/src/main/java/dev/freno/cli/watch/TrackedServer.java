@@ -19,7 +19,6 @@ final class TrackedServer implements AutoCloseable {
     private String serverId;
     private boolean isNewSession;
 
-    /** @param serverId empty if it is not known yet */
     TrackedServer(Database database, InstanceKey address, String serverId) {
         this.database = database;
         this.address = address;
@@ -81,7 +80,7 @@ final class TrackedServer implements AutoCloseable {
             try {
                 open.close();
             } catch (SQLException alreadyBroken) {
-                // The server ends the session when it notices.
+                // The connection is already broken, and the server will clean up the session.
             }
         }
     }

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The flags that choose which replicas of a database are watched, and how much lag they may have. */
 public interface WatchOptions {
-    /** The lag at which writes are still allowed. */
+    /** The highest replication lag at which writes are still allowed. */
     Duration maxLag();
 
     /** The replicas that {@code --replica} names. If there are none, freno finds the replicas itself. */

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Help;
 
-/** What people do with commands. The help and the manual list all commands in this order. */
-enum Topic {
+/** The headings under which {@code freno --help} and the manual list the commands, in order. */
+enum HelpTopic {
     JOBS("Run a job", "change wait run check"),
     LOOK("See what happens, and why", "status explain watch events recent what-if"),
     RULES(
@@ -18,20 +18,20 @@ enum Topic {
     final String title;
     private final String commands;
 
-    Topic(String title, String commands) {
+    HelpTopic(String title, String commands) {
         this.title = title;
         this.commands = commands;
     }
 
-    /** Their names. */
+    /** Returns the names of the commands under this heading. */
     List<String> commands() {
         return List.of(commands.split(" "));
     }
 
-    /** The part of the help that lists the commands, each with the first line of its description. */
+    /** Renders the command list of {@code freno --help}, with the first line of each command's description. */
     static String help(Help help) {
         StringBuilder list = new StringBuilder();
-        for (Topic topic : values()) {
+        for (HelpTopic topic : values()) {
             list.append(String.format("%n%s:%n", topic.title));
             for (String name : topic.commands()) {
                 String padding = " ".repeat(Math.max(1, 14 - name.length()));

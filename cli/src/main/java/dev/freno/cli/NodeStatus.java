@@ -12,33 +12,36 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How things stand at a node, as its messages tell: the first has everything, each further one what has changed. For one thread. */
-final class Situation {
+/**
+ * A node's stores, rules and events, for {@code freno status} and {@code freno watch}. The node's first message is a
+ * full snapshot, and later messages contain only changes. Not thread-safe.
+ */
+final class NodeStatus {
     private static final int MAX_EVENTS = 50;
 
     private final NavigableMap<String, Store> stores = new TreeMap<>();
     private Fields head = new Fields();
     private List<Fields> events = List.of();
 
-    /** A message, in the form of {@code /now}. Its texts are shown as {@link PlainText}. */
-    void take(Fields told) {
-        Fields message = told.plain();
+    /** Applies a snapshot or an update in the format of {@code /now}, with its texts sanitized by {@link PlainText}. */
+    void applyMessage(Fields fields) {
+        Fields message = fields.plain();
         if (message.has("You")) {
             stores.clear();
             events = List.of();
         }
         head = head.with(message);
         message.fields("Gone").texts("Stores").forEach(stores::remove);
-        message.all("Stores").forEach(store -> stores.merge(store.text("Name"), Store.of(store), Store::then));
+        message.all("Stores").forEach(store -> stores.merge(store.text("Name"), Store.of(store), Store::mergeUpdate));
         events = Stream.concat(message.all("Events").stream(), events.stream())
                 .limit(MAX_EVENTS)
                 .toList();
     }
 
-    /** Those that refuse writes first, and otherwise by their names. */
+    /** Returns the stores sorted by name, with those that refuse writes first. */
     List<Store> stores() {
         List<Store> all = new ArrayList<>(stores.values());
-        all.sort(Comparator.comparing(Store::takes));
+        all.sort(Comparator.comparing(Store::acceptsWrites));
         return all;
     }
 
@@ -46,18 +49,22 @@ final class Situation {
         return head.has("Leader");
     }
 
-    /** Whether a store takes writes, or for how long it has not. Where nobody leads none does, however well it is. */
-    String writes(Store store) {
-        if (store.takes()) {
+    /**
+     * Returns the WRITES column: whether the store accepts writes, or for how long it has refused them. Without a
+     * leader, no store accepts writes.
+     */
+    String describeWrites(Store store) {
+        if (store.acceptsWrites()) {
             return hasLeader() ? "takes" : "no leader";
         }
-        Double since = store.told.number("Since");
+        Double since = store.fields.number("Since");
         return "refuses" + (since == null ? "" : ", " + Words.span(now() - since.longValue()));
     }
 
-    /** The answer to the question that one looks for, as a headline. */
+    /** Returns the first line of the status, such as "1 of 3 stores refuses writes". */
     String headline() {
-        long refusing = stores.values().stream().filter(store -> !store.takes()).count();
+        long refusing =
+                stores.values().stream().filter(store -> !store.acceptsWrites()).count();
         int count = stores.size();
         if (!hasLeader()) {
             return head.has("NoLeaderSince")
@@ -75,13 +82,13 @@ final class Situation {
                 : refusing + " of " + count + " stores " + (refusing == 1 ? "refuses" : "refuse") + " writes";
     }
 
-    /** Whether the node runs what is on its disk, for {@link InForce}. */
+    /** Returns the node's report on whether its configuration files are applied, which {@link ReloadMessages} formats. */
     Fields configuration() {
         return head.fields("Configuration");
     }
 
-    /** What happened, when, by whom and why. */
-    static String line(Fields event) {
+    /** Formats an event as one line with its time, text, author and reason. */
+    static String formatEvent(Fields event) {
         String text = event.text("Text");
         String by = event.text(event.has("By") ? "By" : "From");
         return Words.time(Words.millis(event.text("At"))) + "  "
@@ -93,11 +100,11 @@ final class Situation {
     List<String> rules() {
         return Stream.of("Rules", "Exempt", "Skipped")
                 .flatMap(kind -> head.all(kind).stream())
-                .map(Situation::rule)
+                .map(NodeStatus::describeRule)
                 .toList();
     }
 
-    private static String rule(Fields rule) {
+    private static String describeRule(Fields rule) {
         String on = rule.has("Store") ? " on " + rule.text("Store") : "";
         Double ratio = rule.number("Ratio");
         Double until = rule.number("Until");
@@ -114,79 +121,86 @@ final class Situation {
                 + Words.origin(rule.text("By"), rule.text("Reason"));
     }
 
-    /** The newest first. */
+    /** Returns the node's recent events, newest first. */
     List<Fields> events() {
         return events;
     }
 
-    /** By the clock of the node, epoch milliseconds. */
+    /** Returns the time of the node's latest message in epoch milliseconds, by the node's clock. */
     long now() {
         return (long) head.number("Now", 0);
     }
 
     /**
-     * A store as people see it. Immutable.
+     * The status of one store, for display. Immutable.
      *
-     * @param told by the node
-     * @param past the worst loads by the ends of their steps, epoch milliseconds; null where there was no value
+     * @param fields the store's fields as the node reported them
+     * @param past the highest load in each 5-second step, by the step's end in epoch milliseconds; null if a value was
+     *     missing
      */
-    record Store(Fields told, NavigableMap<Long, @Nullable Double> past) {
+    record Store(Fields fields, NavigableMap<Long, @Nullable Double> past) {
         private static final long STEP_MILLIS = 5_000;
         private static final int STEPS = 180;
         private static final int MOST_APPS = 3;
         private static final String LEVELS = "▁▂▃▄▅▆";
 
-        static Store of(Fields told) {
+        static Store of(Fields fields) {
             NavigableMap<Long, @Nullable Double> past = new TreeMap<>();
-            List<@Nullable Double> loads = told.numbers("Past");
-            Double end = told.number("PastTo");
+            List<@Nullable Double> loads = fields.numbers("Past");
+            Double end = fields.number("PastTo");
             for (int i = 0; i < loads.size() && end != null; i++) {
                 past.put(end.longValue() - (loads.size() - 1 - i) * STEP_MILLIS, loads.get(i));
             }
-            return new Store(told, past);
+            return new Store(fields, past);
         }
 
-        /** After a newer message, which has only what is new of the past. */
-        Store then(Store newer) {
+        /**
+         * Merges a newer report of the store into this one. An update carries only the new part of the load history.
+         */
+        Store mergeUpdate(Store newer) {
             NavigableMap<Long, @Nullable Double> all = new TreeMap<>(past);
             all.putAll(newer.past);
             while (all.size() > STEPS) {
                 all.pollFirstEntry();
             }
-            return new Store(newer.told, all);
+            return new Store(newer.fields, all);
         }
 
         String name() {
-            return JobFlags.shown(told.text("Name"));
+            return JobFlags.displayName(fields.text("Name"));
         }
 
-        boolean takes() {
-            return told.text("Reason").equals("OK");
+        boolean acceptsWrites() {
+            return fields.text("Reason").equals("OK");
         }
 
-        /** Whether its value is within the threshold again, but has not been for long enough. */
+        /** Whether the store's metric is back within its threshold, but not yet for long enough to allow writes. */
         private boolean isRecovering() {
-            return told.text("Reason").equals("RECOVERING");
+            return fields.text("Reason").equals("RECOVERING");
         }
 
-        /** The value as a multiple of the threshold. */
+        /** Returns the store's load: its metric value as a multiple of the threshold. */
         String load() {
-            Double load = told.number("Load");
+            Double load = fields.number("Load");
             return load == null ? "" : Words.tenths(load);
         }
 
-        /** The loads of the last quarter of an hour, the worst of each column. Full: above the threshold; crossed: a value is missing. */
+        /**
+         * Draws the last 15 minutes of load as a sparkline of maximums. A full block is above the threshold, a cross is
+         * a missing value.
+         */
         String chart(int columns) {
             StringBuilder chart = new StringBuilder();
             long end = past.isEmpty() ? 0 : past.lastKey();
             long span = STEPS * STEP_MILLIS / columns;
             for (long from = end - columns * span; from < end; from += span) {
-                chart.append(column(past.subMap(from, false, from + span, true).values()));
+                chart.append(
+                        chartSymbol(past.subMap(from, false, from + span, true).values()));
             }
             return chart.toString();
         }
 
-        private static char column(Collection<@Nullable Double> loads) {
+        private static char chartSymbol(Collection<@Nullable Double> loads) {
             double worst = 0;
             for (Double load : loads) {
                 if (load == null) {
@@ -198,37 +212,43 @@ final class Situation {
         }
 
         String value() {
-            return Words.amount(told.number("Value"), told.text("Unit"));
+            return Words.amount(fields.number("Value"), fields.text("Unit"));
         }
 
         String threshold() {
-            Double threshold = told.number("Threshold");
-            return threshold == null ? "" : Words.threshold(threshold, told.text("Unit"));
+            Double threshold = fields.number("Threshold");
+            return threshold == null ? "" : Words.threshold(threshold, fields.text("Unit"));
         }
 
-        /** The host because of which it refuses writes, and what is wrong with it; else what is wrong with the store. */
+        /**
+         * Returns why the store refuses writes: the host and its failure, or else the store's message. Empty if writes
+         * are allowed.
+         */
         String cause() {
-            if (takes()) {
+            if (acceptsWrites()) {
                 return "";
             }
             if (isRecovering()) {
-                return told.text("Message");
+                return fields.text("Message");
             }
-            String host = told.text("Host");
-            String cause = (host + " " + told.text("Failure")).strip();
-            String detail = told.all("Hosts").stream()
+            String host = fields.text("Host");
+            String cause = (host + " " + fields.text("Failure")).strip();
+            String detail = fields.all("Hosts").stream()
                     .filter(each -> each.text("Name").equals(host))
                     .findFirst()
                     .orElse(new Fields())
                     .text("Detail");
-            return cause.isEmpty() ? told.text("Message") : cause + (detail.isEmpty() ? "" : " (" + detail + ")");
+            return cause.isEmpty() ? fields.text("Message") : cause + (detail.isEmpty() ? "" : " (" + detail + ")");
         }
 
-        /** The apps that are refused there now, those with most checks first, and then those that a rule holds; of many only some. */
+        /**
+         * Lists the apps that wait for this store, the most active first, and then the throttled apps. A long list is
+         * shortened.
+         */
         String waiting() {
             List<String> apps = Stream.concat(
-                            told.texts("Waiting").stream(),
-                            told.texts("Held").stream().map(app -> app + " (by a rule)"))
+                            fields.texts("Waiting").stream(),
+                            fields.texts("Held").stream().map(app -> app + " (by a rule)"))
                     .toList();
             return apps.size() <= MOST_APPS
                     ? String.join(", ", apps)
@@ -236,11 +256,11 @@ final class Situation {
         }
 
         String sentence() {
-            if (takes()) {
+            if (acceptsWrites()) {
                 return name() + " takes writes.";
             }
-            String why = told.has("Value") && !isRecovering()
-                    ? told.text("Host") + " is at " + value() + ", the threshold is " + threshold()
+            String why = fields.has("Value") && !isRecovering()
+                    ? fields.text("Host") + " is at " + value() + ", the threshold is " + threshold()
                     : cause();
             return name() + " refuses writes: " + why + ".";
         }

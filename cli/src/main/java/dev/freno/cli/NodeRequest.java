@@ -4,15 +4,15 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** What is asked for: method, path and query. For one thread. */
-final class Target {
-    /** GET, unless it is to change something. */
+/** Builds the method, path and query of an HTTP request to a node. Not thread-safe. */
+final class NodeRequest {
+    /** The HTTP method: GET, or POST or DELETE for requests that change a rule. */
     String method = "GET";
 
     private final StringBuilder text;
     private char separator = '?';
 
-    /** No path can have this name in it, so no node can be asked about it. The message is for people. */
+    /** Thrown if the name of an app, store or host cannot be a URL path segment. The message is meant for the user. */
     static final class NameException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
@@ -26,35 +26,35 @@ final class Target {
     }
 
     /**
-     * A path that ends in these names.
+     * Begins a request to {@code path}, with each name appended as a URL-encoded segment.
      *
-     * @throws NameException if one of them cannot be in a path
+     * @throws NameException if a name is empty, contains a slash, or is "." or ".."
      */
-    Target(String path, String... names) {
+    NodeRequest(String path, String... names) {
         text = new StringBuilder(path);
         for (String name : names) {
             if (name.isEmpty() || name.indexOf('/') >= 0 || name.equals(".") || name.equals("..")) {
                 throw new NameException(name);
             }
-            text.append('/').append(escaped(name));
+            text.append('/').append(urlEncode(name));
         }
     }
 
-    Target by(String other) {
+    NodeRequest withMethod(String other) {
         method = other;
         return this;
     }
 
-    /** Adds a parameter; one that is null is for the node to decide. */
-    Target with(String name, @Nullable Object value) {
+    /** Adds a query parameter. A null value is omitted, so that the node uses its default. */
+    NodeRequest with(String name, @Nullable Object value) {
         if (value != null) {
-            text.append(separator).append(name).append('=').append(escaped(value.toString()));
+            text.append(separator).append(name).append('=').append(urlEncode(value.toString()));
             separator = '&';
         }
         return this;
     }
 
-    private static String escaped(String text) {
+    private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 

@@ -53,11 +53,13 @@ final class BackgroundCount implements AutoCloseable {
                 view.counted(rows, changedBefore, "");
             }
         } catch (SQLException uncounted) {
-            // See the comment of the class.
+            // A failed count is not an error: progress is then estimated from the rows read.
         }
     }
 
-    /** Returns when the count is printed, or its head start is over. */
+    /**
+     * Blocks until the number of matching rows is printed, but no longer than {@link #HEAD_START} after counting began.
+     */
     void awaitHeadStart() throws InterruptedException {
         if (thread != null) {
             thread.join(HEAD_START.minusNanos(System.nanoTime() - startedNanos));

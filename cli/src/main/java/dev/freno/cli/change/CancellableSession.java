@@ -100,7 +100,10 @@ final class CancellableSession implements InvocationHandler {
         return pidAtLogin.equals(identity.get("pid")) ? postgresBackend(identity, "backend_start") : null;
     }
 
-    /** The start time excludes a later session or transaction with the same process id. */
+    /**
+     * Identifies a backend for {@code pg_cancel_backend} by its pid and start time, so that a later user of that pid is
+     * not cancelled.
+     */
     private static Backend postgresBackend(Map<String, String> identity, String startColumn) {
         return other -> Sql.text(
                 other,
@@ -110,7 +113,7 @@ final class CancellableSession implements InvocationHandler {
                 new BigDecimal(Objects.requireNonNull(identity.get("began"))));
     }
 
-    /** The connection for the job. */
+    /** Returns the connection that the job must use: a proxy that keeps commits and cancellations from overlapping. */
     Connection proxy() {
         return (Connection)
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Connection.class}, this);

@@ -38,17 +38,19 @@ public record Change(
             "(?is)\\s*(?:DELETE(?:\\s+(?:LOW_PRIORITY|QUICK|IGNORE))*+\\s+FROM"
                     + "|UPDATE(?:\\s+(?:LOW_PRIORITY|IGNORE)(?=\\s))*+)(?:\\s+ONLY(?=[\\s(]))?+\\s+((?:`[^`]*`|\"[^\"]*\"|[^\\s(`\"])+).*");
 
-    /** A change without {@code --at-most}. */
+    /** Creates a change without the row limit of {@code --at-most}. */
     public Change(Task task, String name, Guard guard, Pace pace) {
         this(task, name, guard, pace, null);
     }
 
-    /** One job of this command. */
+    /** Returns a copy of these settings for one job of the command, such as one statement of a script. */
     Change with(Task job) {
         return new Change(job, name, guard, pace, mostRows);
     }
 
-    /** The job's table as the user wrote it; empty if a statement does not begin with it. */
+    /**
+     * Returns the job's table as the user wrote it; empty if the table cannot be read from the start of the statement.
+     */
     String table() {
         return switch (task) {
             case Task.Delete delete -> delete.table();

@@ -26,7 +26,7 @@ final class ChangeLog {
     private final LongSupplier clock;
     private final Deque<String> heldBack = new ArrayDeque<>();
 
-    /** The clock returns milliseconds since 1970. */
+    /** Creates the log of one run, with a clock that returns epoch milliseconds. */
     ChangeLog(Terminal terminal, boolean isQuiet, LongSupplier clock) {
         this.terminal = terminal;
         this.isQuiet = isQuiet;
@@ -38,7 +38,7 @@ final class ChangeLog {
         return terminal.isLive() && !isQuiet;
     }
 
-    /** Prints a line that stays. */
+    /** Prints a permanent line, unlike the status line, which is redrawn. */
     synchronized void say(String text) {
         String line = isLive() ? text : timestamp() + "  " + text;
         if (!isQuiet) {

@@ -26,7 +26,10 @@ final class ChangeLoop {
         this.throttler = run.throttler();
     }
 
-    /** What the same command would do if the run ended now. A job that has changed nothing can always be repeated. */
+    /**
+     * Returns whether running the command again would resume or restart this job. A job that has changed nothing is
+     * always safe to repeat.
+     */
     Step.AfterStop afterStop() {
         return afterStop;
     }

@@ -27,7 +27,7 @@ record ChangeResult(
         Duration held,
         Duration slowed) {
 
-    /** One line, with its line break. */
+    /** Returns the result as one line of JSON, with a final line break. */
     String json() {
         JsonWriter json = JsonWriter.plainObject()
                 .put("Finished", stoppedBy == null)

@@ -45,16 +45,16 @@ public final class ChangeRun {
      * @param command makes a command line for the same database from the arguments that name other work
      */
     public record Output(Terminal terminal, boolean isQuiet, Function<List<String>, String> command) {
-        /** Prints all lines. */
+        /** Returns an output that prints every line to the terminal, as without {@code --quiet}. */
         public static Output to(Terminal terminal) {
             return new Output(terminal, false, work -> "freno change " + String.join(" ", work));
         }
     }
 
     /**
-     * Connects to no server yet.
+     * Prepares a run without connecting to the database.
      *
-     * @param url with the account
+     * @param url the database's address, including the account
      * @param age how long ago the command was started
      */
     public ChangeRun(Change change, DatabaseUrl url, Duration age, boolean isDryRun, Output output) {
@@ -282,7 +282,10 @@ public final class ChangeRun {
         return new IOException(KeptRows.message(keptRows, table, statement, output.command()));
     }
 
-    /** A check of the statement that was cancelled can surface as a refusal. */
+    /**
+     * Whether a failure was caused by the requested stop: a cancelled validation query can look like a rejected
+     * statement.
+     */
     private boolean isCausedByStop(Exception failed) {
         Throwable cause = failed instanceof SQLException ? failed : failed.getCause();
         return stop.cause() != null
@@ -290,7 +293,10 @@ public final class ChangeRun {
                 && SqlFailure.of(sql).kind() != SqlFailure.Kind.FINAL;
     }
 
-    /** What the same command would do now. In a script, the least reassuring answer of its jobs applies. */
+    /**
+     * Tells the user whether repeating the command resumes or starts over. For a script, the riskiest case among its
+     * jobs applies.
+     */
     private static String advice(List<ChangeLoop> loops, String opening) {
         List<AfterStop> answers = loops.stream().map(ChangeLoop::afterStop).toList();
         if (answers.contains(AfterStop.STARTS_OVER)) {
@@ -317,7 +323,7 @@ public final class ChangeRun {
             }
             isFinished = true;
         } catch (InterruptedException stopped) {
-            // The line below reports it.
+            // The dry run was stopped, which the message below reports.
         } catch (SQLException | IllegalArgumentException failed) {
             if (!isCausedByStop(failed)) {
                 throw failed;
@@ -328,7 +334,7 @@ public final class ChangeRun {
         }
     }
 
-    /** A dry run has no status line, so this says why nothing happens yet. */
+    /** Prints the first refused check of a dry run, which has no status line to show why it waits. */
     private final class FirstRefusal implements ThrottleListener {
         private boolean isPrinted;
 

@@ -38,7 +38,9 @@ final class ChangeTrial {
         return tried;
     }
 
-    /** Like a real run, it gives slow statements more time, and waits for rows that others have locked. */
+    /**
+     * Runs the trial chunk with a real run's retries, which give slow statements more time and wait for locked rows.
+     */
     private ChangeJob.Trial tryUntilItWorks() throws SQLException, InterruptedException {
         RetryPolicy retries = new RetryPolicy();
         while (true) {
@@ -74,7 +76,10 @@ final class ChangeTrial {
         }
     }
 
-    /** A lower bound, because the trial did not commit. */
+    /**
+     * Extrapolates the job's duration from the trial chunk. The estimate is a lower bound, because the trial did not
+     * commit.
+     */
     private static String estimate(ChangeJob.Trial trial, long rows) {
         if (trial.changed() == 0) {
             return ".";

@@ -25,13 +25,13 @@ final class ChangeView implements ThrottleListener {
     private static final long LOG_INTERVAL_MILLIS = 30_000;
     private static final int BAR_WIDTH = 24;
 
-    /** Shorter times are printed with tenths of a second. */
+    /** Durations below this many seconds are printed with one decimal. */
     private static final int TENTHS_BELOW_SECONDS = 10;
 
-    /** A shorter hold does not appear in the status line. */
+    /** The status line mentions throttling only after the job has waited this long. */
     private static final long SHOWN_HOLD_MILLIS = 1_000;
 
-    /** Shorter waits, added up, do not appear in the last line. */
+    /** The final summary mentions waiting time only if the total reaches this duration. */
     private static final long SHOWN_WAIT_MILLIS = 100;
 
     private static final String NEW_MATCHES = "began to match while the job ran.";
@@ -42,7 +42,7 @@ final class ChangeView implements ThrottleListener {
     private final List<JobProgress> jobs = new ArrayList<>();
     private final Set<String> printedNotes = new HashSet<>();
 
-    /** The verb for the rows as long as the engine has reported no table. */
+    /** The verb for changed rows in messages, such as "deleted", until the engine has reported counts for a table. */
     private String verb;
 
     private String table = "";
@@ -59,7 +59,7 @@ final class ChangeView implements ThrottleListener {
     /** The working time at the end of the previous {@link #rest}. */
     private Duration workedAtLastRest = Duration.ZERO;
 
-    /** The run begins now. The clock returns milliseconds since 1970. */
+    /** Starts timing the run, with a clock that returns epoch milliseconds. */
     ChangeView(ChangeLog log, String verb, LongSupplier clock) {
         this.log = log;
         this.verb = verb;
@@ -68,7 +68,7 @@ final class ChangeView implements ThrottleListener {
         this.loggedMillis = runBeganMillis;
     }
 
-    /** Prints a line that stays. */
+    /** Prints a permanent line, unlike the status line, which is redrawn. */
     void say(String line) {
         log.say(line);
     }
@@ -80,7 +80,10 @@ final class ChangeView implements ThrottleListener {
         }
     }
 
-    /** The next job begins, or resumes from its checkpoint. The table is empty if only the engine knows it. */
+    /**
+     * Reports that the next job starts or resumes from its checkpoint. If {@code jobTable} is empty, the engine's table
+     * is used.
+     */
     synchronized void begins(String jobTable, String jobVerb, Step.Ready ready) {
         JobProgress job = new JobProgress(ready);
         jobs.add(job);

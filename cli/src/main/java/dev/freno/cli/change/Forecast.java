@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>For one thread.
  */
 final class Forecast {
-    /** An earlier estimate would change too often to be useful. */
+    /** How long a job must run before its end is estimated. An earlier estimate would fluctuate too much. */
     static final Duration FIRST = Duration.ofMinutes(1);
 
     private static final double LEAST_SHARE = 0.01;
@@ -36,7 +36,7 @@ final class Forecast {
         }
     }
 
-    /** Leaves out every second sample. */
+    /** Discards every second progress sample, to bound the memory of a long job. */
     private void thinOut() {
         gap = samples.getLast().at().dividedBy(MOST_SAMPLES / 2);
         boolean stays = true;

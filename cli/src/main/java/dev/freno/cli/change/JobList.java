@@ -87,12 +87,14 @@ final class JobList {
         return new Job(change.with(job.task()), sessions, name);
     }
 
-    /** A statement of the current job as a script of its own, with the settings that it needs. */
+    /**
+     * Prefixes a statement with the script's current {@code SET} statements, so that the statement can run on its own.
+     */
     String withSettings(String statement) {
         return statement.isEmpty() ? "" : scriptRun.settingsAsScript() + statement;
     }
 
-    /** For the end of the last job, before any job is reported. */
+    /** Ends the script's run. Call it after the last job, and before any checkpoint is marked as reported. */
     void end() throws SQLException {
         scriptRun.end();
     }
@@ -101,7 +103,10 @@ final class JobList {
         T get() throws SQLException;
     }
 
-    /** A failover or a locked table delays the checks as it would delay a chunk. */
+    /**
+     * Retries a preparatory query after a transient error, such as a failover or a locked table, as a chunk would be
+     * retried.
+     */
     private static <T> T retrying(RunContext run, Attempt<T> attempt) throws SQLException, InterruptedException {
         RetryPolicy retries = new RetryPolicy();
         while (true) {

@@ -56,7 +56,10 @@ final class JobProgress {
         return hasCount() ? Math.max(0, changedInThisRun() - announcedRows) : 0;
     }
 
-    /** The rows of the job's first statement, which are the rows that are counted. */
+    /**
+     * Returns how many rows the job's first statement has changed in this run. The row count refers to that statement
+     * too.
+     */
     long changedInThisRun() {
         return latest == null ? 0 : latest.changed() - start.changed();
     }
@@ -85,12 +88,15 @@ final class JobProgress {
         return changedAtCount + remainingAtCount;
     }
 
-    /** The server's estimate of a table's size can be outdated, or missing. */
+    /**
+     * Whether a percentage can be shown for the job. The server's estimate of the table's size can be outdated or
+     * missing.
+     */
     boolean isShareKnown() {
         return latest == null || latest.isLast() || latest.about() > latest.seen() || expectedRows() > 0;
     }
 
-    /** Between 0 and 1. */
+    /** Returns the completed fraction of the job, from 0 to 1. */
     double share() {
         if (isFinished()) {
             return 1;

@@ -63,7 +63,7 @@ final class JobSessions implements Sessions, AutoCloseable {
 
     private record SessionLimits(Connection connection, Duration statementTimeout) {}
 
-    /** Connects to no server yet. The warnings are sentences, and can come from any thread. */
+    /** Prepares the job's sessions without connecting. {@code warnings} receives complete sentences, on any thread. */
     JobSessions(Database database, Change.Pace pace, Consumer<String> warnings) {
         this.database = database;
         this.pace = pace;

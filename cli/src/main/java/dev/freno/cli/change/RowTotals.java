@@ -25,7 +25,7 @@ record RowTotals(List<TableCount> tables) {
                 .toList()));
     }
 
-    /** The rows of the same table and action as this entry of other totals. */
+    /** Returns the number of rows in these totals that have the same table and action as {@code entry}. */
     long rowsLike(TableCount entry) {
         return tables.stream()
                 .filter(count -> count.table().equals(entry.table()) && count.action() == entry.action())
@@ -99,7 +99,10 @@ record RowTotals(List<TableCount> tables) {
         return rows(count) + (count == 1 ? " matches" : " match");
     }
 
-    /** With thousands separators. {@code String.format} would load the JDK's locale data, which delays a short job. */
+    /**
+     * Formats a count with thousands separators. {@code String.format} would load the JDK's locale data, which delays a
+     * short job.
+     */
     static String number(long count) {
         return Long.toString(count).replaceAll("(?<=\\d)(?=(\\d{3})+$)", ",");
     }

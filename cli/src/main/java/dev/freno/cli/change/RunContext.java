@@ -8,9 +8,10 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * What the jobs of one run share.
+ * The sessions and other state that all jobs of one {@code freno change} run share.
  *
- * @param countsRows false with {@code --quiet}, where a count would only burden the server
+ * @param countsRows whether matching rows are counted; false with {@code --quiet}, where a count would only burden the
+ *     server
  */
 record RunContext(
         JobSessions sessions,

@@ -88,7 +88,7 @@ final class RunMonitor implements AutoCloseable {
                 }
                 lastCommitWait = wait;
             } catch (SQLException unreachable) {
-                // The job reports that itself.
+                // A database failure also affects the job's own connection, and is reported there.
             }
         });
     }

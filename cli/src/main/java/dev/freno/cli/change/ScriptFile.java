@@ -13,7 +13,7 @@ import java.nio.file.Path;
 
 /** Reads the script of {@code --file}. */
 public final class ScriptFile {
-    /** The name for standard input. */
+    /** The file name that stands for standard input. */
     public static final String STANDARD_INPUT = "-";
 
     private static final int MOST_MEBIBYTES = 64;

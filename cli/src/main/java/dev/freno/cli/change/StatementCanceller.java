@@ -98,7 +98,8 @@ final class StatementCanceller {
                 other.setNetworkTimeout(Runnable::run, Math.toIntExact(GIVE_UP.toMillis()));
                 other.setAutoCommit(false);
                 while (!openSessions(isDue).isEmpty() && System.nanoTime() <= giveUpNanos) {
-                    // Gets a backend from a pooler now. During cancel(), the job could not release its own.
+                    // Obtain a backend from the pooler first: while cancel() runs, the job cannot release its own
+                    // backend.
                     Sql.text(other, "SELECT 1");
                     for (CancellableSession session : openSessions(isDue)) {
                         session.cancel(other);

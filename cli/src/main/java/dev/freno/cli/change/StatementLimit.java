@@ -28,7 +28,7 @@ final class StatementLimit implements AutoCloseable {
         this.database = database;
     }
 
-    /** From now on, limits the statements of this connection instead of the one before. */
+    /** Applies the statement timeout to this connection, instead of the previously watched one. */
     synchronized void watch(Connection connection, Duration timeout) throws SQLException {
         session = new Session(
                 Long.parseLong(Sql.text(connection, "SELECT CONNECTION_ID()")),

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class StopSwitch {
     /** Why a run ended before all its rows were changed. */
     enum Cause {
-        /** {@code --until} or {@code --run-time}. */
+        /** The time limit of {@code --until} or {@code --run-time} was reached. */
         DEADLINE,
-        /** Ctrl-C or SIGTERM. */
+        /** The user pressed Ctrl-C, or the process received SIGTERM. */
         SIGNAL,
         /** A replica joined that this run does not watch. */
         NEW_REPLICA,
@@ -44,7 +44,7 @@ final class StopSwitch {
         }
     }
 
-    /** Null while no stop was requested. */
+    /** Returns why the stop was requested; null if no stop was requested. */
     @Nullable Cause cause() {
         return cause.isDone() ? cause.join() : null;
     }

@@ -68,7 +68,10 @@ final class WatchedDatabase implements AutoCloseable {
         }
     }
 
-    /** A job whose account may not read how far the servers are would be held forever. */
+    /**
+     * Fails early if the account may not read the replication position of a MySQL server, because the job would wait
+     * forever.
+     */
     private static void requirePositions(Database database, List<InstanceKey> replicas)
             throws IOException, SQLException {
         if (replicas.isEmpty() || database.url().kind() != DatabaseUrl.Kind.MYSQL) {
@@ -116,7 +119,10 @@ final class WatchedDatabase implements AutoCloseable {
         }
     }
 
-    /** Empty as soon as the node knows something, or if it takes long. */
+    /**
+     * Waits briefly for the node's first metric value. Returns the error if a server refuses the node's account, or
+     * else empty.
+     */
     private String firstRefusal(CompletableFuture<String> refusal, String app) {
         long endNanos = System.nanoTime() + FIRST_ANSWER.toNanos();
         while (!refusal.isDone()
@@ -128,8 +134,8 @@ final class WatchedDatabase implements AutoCloseable {
     }
 
     /**
-     * The disk of the primary can fill up while the job runs on. And only a server's own words name the right that an
-     * account lacks.
+     * Warns if the job stops waiting for a replication slot, because the primary's disk can fill up. Also passes on a
+     * server's refusal of the account, because only the server's message names the missing privilege.
      */
     static void warn(Event event, Consumer<String> warnings) {
         if (event instanceof Event.HostAbandoned abandoned) {
@@ -169,8 +175,8 @@ final class WatchedDatabase implements AutoCloseable {
     }
 
     /**
-     * Why the job has to stop: another replica follows the primary, and only the next run watches it. Null while there
-     * is none.
+     * Returns a message if an unwatched replica has connected to the primary, so that the job must stop; otherwise
+     * null.
      */
     @Nullable String newcomer() {
         if (guard.ignoresReplicas()
@@ -195,14 +201,14 @@ final class WatchedDatabase implements AutoCloseable {
         return null;
     }
 
-    /** Asks the node. */
+    /** Returns a freno client that sends its checks to the in-process node. */
     Freno freno() {
         return Freno.in(target -> node.checks()
                 .answer(target)
                 .thenApply(answer -> new CheckService.Reply(answer.status(), answer.body())));
     }
 
-    /** What checks call the database. */
+    /** Returns the store name that the job uses in its checks. */
     String store() {
         return store;
     }

@@ -108,7 +108,7 @@ final class AddressParser {
         try {
             return text == null ? "" : URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            // Its message would show a part of the password.
+            // Drop the decoder's exception, because its message would show a part of the password.
             throw new IllegalArgumentException("write % as %25 in the address of the database");
         }
     }

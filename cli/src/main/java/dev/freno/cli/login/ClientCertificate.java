@@ -58,7 +58,7 @@ final class ClientCertificate extends X509ExtendedKeyManager {
         this.chain = chain;
     }
 
-    /** @param passphrase empty if none was given */
+    /** Loads a client certificate and its private key. The passphrase is empty if none was given. */
     static ClientCertificate fromFiles(Path certificate, Path keyFile, String passphrase) throws IOException {
         try {
             List<Certificate> chain = PemFiles.certificates(certificate);

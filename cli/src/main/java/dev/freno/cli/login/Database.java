@@ -178,7 +178,10 @@ public record Database(DatabaseUrl url) implements ServerLogins {
         return explain(failure, List.of());
     }
 
-    /** The same for a job, whose statements show which privileges a {@code GRANT} has to include. */
+    /**
+     * Turns a job's SQL error into a message for the user. The job's statements determine the privileges of a suggested
+     * {@code GRANT}.
+     */
     public IOException explain(SQLException failure, List<String> statements) {
         return new IOException(LoginErrors.explain(url, failure, statements), failure);
     }

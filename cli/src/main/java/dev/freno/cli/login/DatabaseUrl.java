@@ -23,7 +23,7 @@ public record DatabaseUrl(
         Kind kind, Map<String, String> settings, Route route, Map<String, Map<String, String>> replicaLogins) {
     static final String ALL_REPLICAS = "*";
 
-    /** The setting that {@link #forMonitoring} adds. */
+    /** The setting that marks an address as used only for monitoring, added by {@link #forMonitoring}. */
     static final String MONITORING = "monitoring";
 
     private static final String LOCALHOST = "localhost";
@@ -137,7 +137,7 @@ public record DatabaseUrl(
         return new DatabaseUrl(kind, settings, route, changed);
     }
 
-    /** Empty if the setting is missing. */
+    /** Returns a setting of this database address; empty if the setting is missing. */
     String setting(String name) {
         return settings.getOrDefault(name, "");
     }
@@ -174,7 +174,7 @@ public record DatabaseUrl(
         return servers;
     }
 
-    /** One element of a setting with commas; empty if the list is shorter. */
+    /** Returns one element of a comma-separated setting, such as the second host; empty if the list is shorter. */
     private String listed(String setting, int index) {
         String[] elements = setting(setting).split(",", -1);
         return index < elements.length ? elements[index].strip() : "";
@@ -268,7 +268,10 @@ public record DatabaseUrl(
                 && (socket() != null || tlsSetting().matches("allow|prefer"));
     }
 
-    /** Without a mode, both programs prefer TLS, and {@code mysql} checks the certificate if it has an authority. */
+    /**
+     * Returns the effective TLS mode. By default, psql and mysql prefer TLS, and mysql verifies the certificate if a CA
+     * is configured.
+     */
     private String tlsSetting() {
         String mode = setting(kind == Kind.MYSQL ? "sslMode" : "sslmode");
         if (mode.isEmpty()) {
@@ -281,12 +284,12 @@ public record DatabaseUrl(
         return setting("dbname");
     }
 
-    /** Empty if the address names no user. */
+    /** Returns the database user; empty if the address names none. */
     public String user() {
         return setting("user");
     }
 
-    /** Empty if the address has no password. */
+    /** Returns the database password; empty if the address has none. */
     public String password() {
         return setting("password");
     }
@@ -298,7 +301,7 @@ public record DatabaseUrl(
         return options;
     }
 
-    /** Without the password. */
+    /** Returns the address as a URL without the password. */
     @Override
     public String toString() {
         return kind.store + "://" + user() + "@" + server() + "/" + database();

@@ -26,7 +26,7 @@ final class Grants {
             Pattern.compile("(?<privileges>[A-Z]{4,}(?:, ?[A-Z]{4,})*)[a-z ]* command denied"
                     + ".* table (?:`(?<database>[^`]+)`\\.)?[`'](?<table>[^`']+)[`']");
 
-    /** The server lists the privileges that would do, and the last one is the narrowest. */
+    /** Matches the last, and narrowest, of the privileges that MySQL lists in an "Access denied; you need" error. */
     private static final Pattern MYSQL_GLOBAL = Pattern.compile("(?<privilege>[A-Z_]+(?: [A-Z_]+)*) privilege\\(s\\)");
 
     private static final Pattern POSTGRESQL_OBJECT =
@@ -162,7 +162,10 @@ final class Grants {
         return missing.isEmpty() ? List.of() : List.of(grant(missing, table));
     }
 
-    /** The error has no schema. A schema in the job's SQL counts first, and then the search path. */
+    /**
+     * Finds the schema of a table that PostgreSQL's error names without one: first from the job's SQL, then by the
+     * search path.
+     */
     private String findRelation(String name) throws SQLException {
         return Sql.text(
                 connection,

@@ -23,10 +23,12 @@ public record Login(
         String systemUser,
         SystemPaths system,
         @Nullable Path defaultsFile) {
-    /** A name alone. It has none of the characters that a mistyped address with a password would have. */
+    /**
+     * Matches a bare database name. The excluded characters keep a mistyped URL with a password from passing as a name.
+     */
     private static final Pattern DATABASE_NAME = Pattern.compile("[^:/@=?]+");
 
-    /** With one of these variables, {@code psql} without arguments has been told where to go. */
+    /** The environment variables that select a PostgreSQL database for {@code psql} without arguments. */
     private static final List<String> POSTGRES_TARGET_VARIABLES =
             List.of("PGDATABASE", "PGSERVICE", "PGHOST", "PGHOSTADDR", "PGUSER");
 
@@ -43,7 +45,7 @@ public record Login(
             List<Path> mySqlSockets,
             List<Path> postgresSocketDirectories,
             Path postgresSettings) {
-        /** Those of Debian and Ubuntu, then those of Red Hat, then those of the vendors' own builds. */
+        /** The default paths of Debian and Ubuntu, then of Red Hat, then of the vendors' own builds. */
         public static final SystemPaths USUAL = new SystemPaths(
                 paths("/etc/my.cnf", "/etc/mysql/my.cnf"),
                 paths("/run/mysqld/mysqld.sock", "/var/lib/mysql/mysql.sock", "/tmp/mysql.sock"),
@@ -55,7 +57,10 @@ public record Login(
         }
     }
 
-    /** The login of this process. Both programs prefer {@code $HOME} to the home directory in {@code /etc/passwd}. */
+    /**
+     * Reads this process's environment and user. Like psql and mysql, prefers {@code $HOME} to the home in
+     * {@code /etc/passwd}.
+     */
     static Login ofThisProcess() {
         String home = System.getenv().getOrDefault("HOME", "");
         return new Login(
@@ -126,7 +131,7 @@ public record Login(
         return complete;
     }
 
-    /** Empty if the variable is not set. */
+    /** Returns an environment variable; empty if the variable is not set. */
     String variable(String name) {
         return environment.getOrDefault(name, "");
     }

@@ -44,7 +44,9 @@ final class MySqlDefaults {
         this.login = login;
     }
 
-    /** The address counts more than the option files, and those count more than the variables. */
+    /**
+     * Fills in the settings that a MySQL address lacks: first from the option files, then from environment variables.
+     */
     DatabaseUrl complete(DatabaseUrl address) {
         List<Option> options = OptionFiles.read(files());
         Map<String, String> settings = new HashMap<>(address.settings());

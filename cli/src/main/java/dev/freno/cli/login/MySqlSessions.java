@@ -53,7 +53,7 @@ final class MySqlSessions {
 
     private MySqlSessions() {}
 
-    /** @param url with one server */
+    /** Opens a MySQL or MariaDB connection. The address must name a single server. */
     static Connection open(DatabaseUrl url) throws SQLException {
         Properties options = new Properties();
         options.setProperty("user", url.user());
@@ -114,7 +114,10 @@ final class MySqlSessions {
         };
     }
 
-    /** Decides by the greeting, on the same connection: MySQL blocks a host after too many aborted handshakes. */
+    /**
+     * Uses TLS if the server's greeting offers it, on the same connection: MySQL blocks a host after too many aborted
+     * handshakes.
+     */
     private static Connection openWithTlsIfOffered(DatabaseUrl url, String jdbcUrl, Properties options)
             throws SQLException {
         int timeoutMillis = Configuration.parse(jdbcUrl, options).connectTimeout();

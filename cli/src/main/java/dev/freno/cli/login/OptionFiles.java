@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 
 /** Parses MySQL's option files, such as {@code ~/.my.cnf}, and follows {@code !include} and {@code !includedir}. */
 final class OptionFiles {
-    /** The limit of {@code mysql}. It ends a file that includes itself. */
+    /**
+     * The maximum nesting of {@code !include}, as in {@code mysql}. The limit stops an option file that includes
+     * itself.
+     */
     private static final int MAX_DEPTH = 10;
 
     private static final Pattern INCLUDE = Pattern.compile("(?i)!\\s*include(?<directory>dir)?\\s+(?<path>.+)");
@@ -45,7 +48,10 @@ final class OptionFiles {
         return List.copyOf(reader.options);
     }
 
-    /** {@code mysql} ignores such a file, because any user of the machine could redirect the login with it. */
+    /**
+     * Whether every user may write to an option file. {@code mysql} ignores such a file, because anyone could redirect
+     * the login.
+     */
     static boolean isWorldWritable(Path file) {
         try {
             return Files.isRegularFile(file)

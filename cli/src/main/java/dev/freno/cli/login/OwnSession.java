@@ -113,7 +113,7 @@ final class OwnSession {
         }
     }
 
-    /** The {@code sslfactory}. */
+    /** The TLS socket factory that PostgreSQL's driver loads through its option {@code sslfactory}. */
     public static final class Encrypted extends PostgresTls {
         public Encrypted(Properties options) throws GeneralSecurityException, IOException {
             super(TlsFiles.of(options).trust(), TlsFiles.of(options).clientKey());

@@ -31,7 +31,10 @@ final class PostgresDefaults {
         this.login = login;
     }
 
-    /** The address counts more than the service, and the service counts more than the variables. */
+    /**
+     * Fills in the settings that a PostgreSQL address lacks: first from {@code pg_service.conf}, then from environment
+     * variables.
+     */
     DatabaseUrl complete(DatabaseUrl address) {
         Map<String, String> settings = new HashMap<>(address.settings());
         addService(settings, settings.getOrDefault("service", login.variable("PGSERVICE")));

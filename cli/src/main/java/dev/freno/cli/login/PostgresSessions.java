@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 
 /** Opens the sessions of a command on PostgreSQL. */
 final class PostgresSessions {
-    /** In the message with which the driver refuses every {@code DateStyle} but ISO. */
+    /** Extracts the date order from the error with which PostgreSQL's driver rejects any {@code DateStyle} but ISO. */
     private static final Pattern OTHER_DATE_STYLE = Pattern.compile("(SQL|Postgres|German), (?<order>DMY|MDY|YMD)");
 
     private PostgresSessions() {}
 
-    /** @param url with one server */
+    /** Opens a PostgreSQL connection. The address must name a single server. */
     static Connection open(DatabaseUrl url) throws SQLException {
         Properties options = new Properties();
         options.setProperty("user", url.user());

@@ -68,7 +68,10 @@ final class ServerSearch {
         }
     }
 
-    /** Null if each login failed. */
+    /**
+     * Tries to log in by the routes that the address allows, socket or TCP. Returns the working address, or null if all
+     * fail.
+     */
     private @Nullable DatabaseUrl reach(DatabaseUrl url) throws SQLException {
         DatabaseUrl byTcp = url.withRoute(Route.TCP);
         DatabaseUrl bySocket = url.withRoute(Route.SOCKET);
@@ -116,7 +119,7 @@ final class ServerSearch {
         return listener == null ? null : bySocket.with("port", Integer.toString(listener.port));
     }
 
-    /** Null if the login failed. */
+    /** Logs in to find out on which TCP port the server listens. Returns null if the login fails. */
     private @Nullable Listener logIn(DatabaseUrl url) {
         try (Connection connection = new Database(url).connect()) {
             if (url.kind() == Kind.POSTGRESQL || url.socket() == null) {

@@ -113,7 +113,7 @@ final class Comparison {
      * Creates the comparison of one app's checks on one store.
      *
      * @param isAboutRules whether to compare only refusals by a throttle, and not the metric values
-     * @param isPartlyThrottled whether a throttle refuses a random share of the app's checks, so that its refusals are ignored
+     * @param isPartlyThrottled whether a throttle refuses a random share of checks, so that its refusals are ignored
      */
     Comparison(String app, String store, boolean isAboutRules, boolean isPartlyThrottled) {
         this.app = app;

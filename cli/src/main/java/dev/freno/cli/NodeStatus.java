@@ -82,7 +82,7 @@ final class NodeStatus {
                 : refusing + " of " + count + " stores " + (refusing == 1 ? "refuses" : "refuse") + " writes";
     }
 
-    /** Returns the node's report on whether its configuration files are applied, which {@link ReloadMessages} formats. */
+    /** Returns the node's report on whether its configuration files are applied, for {@link ReloadMessages}. */
     Fields configuration() {
         return head.fields("Configuration");
     }

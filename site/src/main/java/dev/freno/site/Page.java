@@ -22,6 +22,7 @@ record Page(String chapter, String file, String label) {
     static final List<Page> ALL = List.of(
             new Page("Start here", START, "What freno does"),
             new Page("Start here", "docs/start.md", "Quick start"),
+            new Page("Start here", "docs/glossary.md", "Glossary"),
             new Page("Write jobs", "docs/change.md", "Change many rows"),
             new Page("Write jobs", "docs/change-guarantees.md", "Guarantees of a job"),
             new Page("Write jobs", "docs/logins.md", "Logins"),

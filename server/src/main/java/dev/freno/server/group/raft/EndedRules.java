@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rules end by the clock of each node. The leader has them dropped a day later: if a clock was wrong and is set right meanwhile, they
- * are in force again.
+ * Expires rules by this node's clock, and has the leader delete them from the raft state one day later. The delay lets
+ * a rule come back into force if a wrong clock is corrected in the meantime.
  *
  * <p>Not thread-safe.
  */
@@ -30,7 +30,7 @@ final class EndedRules {
         this.moments = moments;
     }
 
-    /** Shows which rules are in force now, and drops old ones. */
+    /** Recomputes the rules in force. On the leader, also proposes deleting rules that expired over a day ago. */
     void look() {
         Moment now = moments.now();
         Duration set = wallClock.look(now);

@@ -1,6 +1,8 @@
 package dev.freno.server.group.raft;
 
-/** A change of the group was refused or did not come about. The message is for the operator and says what to do. */
+/**
+ * Thrown when a change of the raft members or leader is rejected or fails. The message tells the operator what to do.
+ */
 public final class GroupChangeException extends Exception {
     GroupChangeException(String message) {
         super(message);

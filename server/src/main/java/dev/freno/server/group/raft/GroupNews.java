@@ -10,16 +10,19 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tells the listener of a group whether this node leads, and which members do not answer it. On a busy machine either may change for a
- * moment, which is no news.
+ * Notifies the {@link GroupListener} when this node gains or loses leadership, and when a follower becomes unreachable
+ * or reachable. Brief lapses, which are common on a busy machine, are suppressed.
  *
- * <p>{@link #look} is for one thread.
+ * <p>{@link #look} must be called from one thread.
  */
 final class GroupNews {
-    /** A leader without a lease may get it back within this time before that is news: no other node can have led meanwhile. */
+    /**
+     * How long an elected leader may be without a valid lease before the listener is notified. While this node remains
+     * the elected leader, no other node can have acted as leader.
+     */
     private static final Duration LAPSE = Duration.ofSeconds(1);
 
-    /** In this time the listener hears only once that a member does not answer. */
+    /** Within this period, the listener is not notified twice in a row that the same member is unreachable. */
     private static final Duration SAME_NEWS = Duration.ofMinutes(1);
 
     private final GroupListener listener;
@@ -27,21 +30,21 @@ final class GroupNews {
     private final Quorum quorum;
     private final BooleanSupplier mayLead;
     private final BooleanSupplier isLeading;
-    /** Only for what {@link #events} runs. */
+    /** The last reported reachability of each member. Only accessed by tasks of {@link #events}. */
     private final Map<String, MemberNews> members = new HashMap<>();
 
     private volatile boolean toldLeading;
     private long toldTrulyNanos;
 
-    /** What the listener has heard last of a member. */
+    /** The reachability of a member as last reported to the listener, and the time of that report. */
     private record MemberNews(boolean answers, long sinceNanos) {}
 
     /**
-     * Has told nothing yet.
+     * Creates a notifier that assumes this node is not yet the leader.
      *
-     * @param events runs the listener's code, one task after the other
-     * @param mayLead whether this node is the elected leader, with or without a lease
-     * @param isLeading whether it answers as leader
+     * @param events runs the listener's callbacks, one at a time
+     * @param mayLead whether this node is the elected raft leader, with or without a valid lease
+     * @param isLeading whether this node answers checks as the leader
      */
     GroupNews(
             GroupListener listener,
@@ -73,7 +76,7 @@ final class GroupNews {
         }
     }
 
-    /** A leader whose lease runs out for a moment begins again, and would say again who does not answer. */
+    /** Filters out repeated reports of an unreachable member, which occur when the leader's lease lapses briefly. */
     private boolean isNews(String member, boolean answers, long nowNanos) {
         MemberNews before = members.get(member);
         if (before != null && before.answers() == answers && nowNanos - before.sinceNanos() < SAME_NEWS.toNanos()) {
@@ -83,13 +86,13 @@ final class GroupNews {
         return true;
     }
 
-    /** Tells the listener at once, if it has heard something else. */
+    /** Notifies the listener without the grace period, if leadership has changed since the last notification. */
     void tellLeadership() {
         events.execute(() -> {
             boolean leading = isLeading.getAsBoolean();
             if (leading != toldLeading) {
                 toldLeading = leading;
-                // The listener begins again, even within a term.
+                // The listener resets its state at each leadership change, even within one raft term.
                 quorum.forgetChanges();
                 members.clear();
                 listener.leadershipChanged(leading);

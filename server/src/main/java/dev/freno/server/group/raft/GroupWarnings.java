@@ -14,15 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices clocks that differ, a group without this node, and a disk that is full, before anybody needs them. Each is
- * logged once, when it begins.
+ * Periodically checks for clock skew between nodes, for a group that runs without this node, and for a full disk. Each
+ * warning is logged once, when the problem begins.
  *
- * <p>Thread-safe. Nothing here waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class GroupWarnings {
     static final Duration LOOK_EVERY = Duration.ofSeconds(2);
 
-    /** Clocks that differ by more are worth a warning. */
+    /** The largest clock difference between two nodes that does not cause a warning. */
     private static final Duration CLOCKS_AGREE = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupWarnings.class);
@@ -37,12 +37,12 @@ final class GroupWarnings {
         this.directory = directory;
     }
 
-    /** As of the last look: sentences without a full stop. */
+    /** Returns the warnings found by the last check, as sentences without a final period. */
     List<String> list() {
         return warnings;
     }
 
-    /** Looks on a thread of its own, because a disk may hang. */
+    /** Starts a check for warnings on a separate thread, because the disk may hang. Does nothing if one is running. */
     void lookSoon() {
         if (isLooking.compareAndSet(false, true)) {
             RaftPeerClient.THREADS

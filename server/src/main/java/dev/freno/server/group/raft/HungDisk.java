@@ -8,16 +8,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another node lead if the leader's disk hangs without an error. Ratis would leave it in place, because its messages need no disk, but
- * commits only what the leader has on disk: every command would fail.
+ * Transfers leadership if the leader's disk hangs without an error. Ratis would keep that leader, because heartbeats
+ * need no disk, but commits only entries that the leader has on disk. Every command would then fail.
  *
- * <p>Confined to the thread on which results of commands come.
+ * <p>Confined to the thread that delivers command results.
  */
 final class HungDisk {
-    /** One write may be slow, and does not justify an election. */
+    /** The number of consecutive timed-out writes after which the leader resigns. One slow write is not enough. */
     private static final int FAILURES = 2;
 
-    /** If all disks are overloaded, the next leader is no better. */
+    /** The minimum time between two resignations. If all disks are overloaded, a new leader is no better. */
     private static final Duration PAUSE = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(HungDisk.class);
@@ -30,9 +30,11 @@ final class HungDisk {
     private long notBeforeNanos;
 
     /**
-     * @param directory on the disk
-     * @param othersAreAhead whether a majority has on disk what this node has not
-     * @param resign has another node lead
+     * Creates the detector of a hanging disk.
+     *
+     * @param directory the data directory, for the log message
+     * @param othersAreAhead whether a majority has log entries on disk that this node has not flushed
+     * @param resign transfers leadership to another node
      */
     HungDisk(String directory, BooleanSupplier othersAreAhead, Runnable resign, Moments moments) {
         this.directory = directory;
@@ -42,7 +44,7 @@ final class HungDisk {
         this.notBeforeNanos = moments.now().nanos();
     }
 
-    /** The leader has written an entry, or has not. */
+    /** Records the outcome of the leader's periodic test write, and resigns if this node's disk appears to hang. */
     void onHeartbeat(CommandResult result) {
         failures = result instanceof CommandResult.Unknown ? failures + 1 : 0;
         long now = moments.now().nanos();

@@ -24,27 +24,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this node leads, and how leadership passes from one node to another. When a leader dies:
+ * Tracks whether this node is the raft leader, and transfers leadership between nodes. When a leader dies:
  *
  * <ol>
- *   <li>The others hear nothing for 250 to 500 ms, and one stands for election. A majority votes only for a node whose log
- *       has all that a majority had on disk, so every acknowledged throttle survives. Ratis does this.
- *   <li>{@link #elected}: the new node notes the instant, and Ratis applies the rest of its log to the rules.
- *   <li>{@link #beganToLead}: it does not lead yet. The old leader may be alive, but frozen or cut off, so its lease has to
- *       run out first.
- *   <li>{@link #renew} asks the followers every 50 ms, and {@link #followed} counts their answers. With the first majority this
- *       node leads.
- *   <li>The stores hear of it and ask all hosts anew. Until these have answered, their {@code FreshReadings} have checks wait.
+ *   <li>The followers receive no heartbeat for 250 to 500 ms, and one starts an election. A majority votes only for a
+ *       node whose log has all committed entries, so every acknowledged throttle survives. Ratis does this.
+ *   <li>{@link #elected}: the winner records the time, and Ratis applies the rest of its log to the rules.
+ *   <li>{@link #beganToLead}: the winner does not act as leader yet. The old leader may be alive but frozen or
+ *       partitioned, so its lease must expire first.
+ *   <li>{@link #renew} sends heartbeats every 50 ms, and {@link #followed} extends the lease when a majority has
+ *       replied. From the first such majority on, this node acts as leader.
+ *   <li>The stores are notified and probe all hosts again. Their {@code FreshReadings} make checks wait for the
+ *       results.
  * </ol>
  *
- * A leader that stops in order tells its successor by a note in the log that there is nothing to wait for.
+ * <p>A leader that stops gracefully writes a release note to the log, so that its successor need not wait.
  *
- * <p>Thread-safe. Ratis calls it on its own threads and under its locks, so only {@link #leave} waits for anything.
+ * <p>Thread-safe. Ratis calls this class on its own threads and under its locks, so only {@link #leave} blocks.
  */
 final class Leadership implements Quorum.Events {
     private static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(2);
 
-    /** Nobody else can lead a group of one. The lease ends all the same, should the process be frozen. */
+    /** The longer lease of a single-node group, which has no rival leader. It still expires if the process freezes. */
     private static final Duration LEASE_ALONE = Duration.ofSeconds(3);
 
     private static final Duration ANSWERED_LATELY = Duration.ofSeconds(1);
@@ -66,8 +67,10 @@ final class Leadership implements Quorum.Events {
     private volatile long electedNanos = LeaderLease.BEFORE_ALL;
 
     /**
-     * @param forced while it is valid, this node gives nothing away
-     * @param stepAfter has {@link #renew} called once more when that time has passed
+     * Creates the leadership state of a node that is not yet the leader.
+     *
+     * @param forced the {@code ForceLeadership} claim; while it is valid, this node refuses to hand over leadership
+     * @param stepAfter schedules an extra call of {@link #renew} after the given delay
      */
     Leadership(
             Membership members,
@@ -90,22 +93,24 @@ final class Leadership implements Quorum.Events {
         return quorum;
     }
 
-    /** Whether this node leads at this instant, by proof. */
+    /** Returns whether this node holds a valid leader lease right now. */
     boolean isProven() {
         return lease.isValidAt(moments.now().nanos());
     }
 
-    /** Whether this node gives leadership away, or has, and never takes it again. */
+    /** Returns whether this node has given up leadership permanently, because it is stopping or has failed. */
     boolean isOver() {
         return lease.isOver();
     }
 
-    /** Whether this node answers as leader because an operator forced it to. */
+    /** Returns whether this node acts as leader because of {@code ForceLeadership}. */
     boolean isForced() {
         return forced.isValid();
     }
 
-    /** Whether this node answers as leader if it finds its group down. */
+    /**
+     * Returns whether {@code ForceLeadership} is set and still applies, because this node has not seen its group alive.
+     */
     boolean mayBeForced() {
         return !forced.isOver();
     }
@@ -114,18 +119,18 @@ final class Leadership implements Quorum.Events {
         lease.endForGood();
     }
 
-    /** A majority has voted for this node. */
+    /** Records the time at which this node won a raft election. */
     void elected() {
         electedNanos = moments.now().nanos();
     }
 
     /**
-     * Ratis has this node lead, with all that was committed before applied.
+     * Starts the lease once Ratis has made this node the leader and applied all previously committed entries.
      *
-     * @param released whether the leader before has said that it claims to lead no more
+     * @param released whether the previous leader released its lease, so that there is no need to wait for its expiry
      */
     void beganToLead(boolean released) {
-        // Each election counts once. If Ratis did not tell of it, it was now at the latest.
+        // Use each election time once. If Ratis did not report the election, the current time is a safe upper bound.
         long now = moments.now().nanos();
         long elected = electedNanos == LeaderLease.BEFORE_ALL ? now : electedNanos;
         electedNanos = LeaderLease.BEFORE_ALL;
@@ -137,25 +142,25 @@ final class Leadership implements Quorum.Events {
             stepAfter.accept(Duration.ofNanos(from - now));
         }
         stepAfter.accept(Duration.ZERO);
-        if (lease.isOver()) { // elected while it is stopping
+        if (lease.isOver()) { // This node was elected while stopping.
             RaftPeerClient.THREADS.newThread(this::leave).start();
         }
     }
 
-    /** Whether Ratis has this node lead, and it does not give leadership away. */
+    /** Returns whether this node is the elected raft leader and is not handing over. Its lease may not be valid yet. */
     boolean mayLead() {
         return node.isLeaderReady() && lease.isOpen();
     }
 
-    /** Asks for a new proof that this node leads. */
+    /** Requests a lease renewal from the followers. A single-node group renews its lease directly. */
     void renew(Moment now) {
-        int epoch = lease.epoch(); // read first: if the lease is cut short meanwhile, this renewal is void
+        int epoch = lease.epoch(); // Read the epoch first, so that shortening the lease voids this renewal.
         boolean sole = node.isSole();
         if (!mayLead()) {
             return;
         }
         if (sole) {
-            // As soon as it sends to another node, that one may become a voter at any time.
+            // A node that already receives entries may become a voter at any time, so use the short lease.
             Duration holds = quorum.hasFollowers() ? Quorum.LEASE : LEASE_ALONE;
             lease.confirm(epoch, now.nanos() + holds.toNanos());
         } else {
@@ -172,20 +177,20 @@ final class Leadership implements Quorum.Events {
         }
     }
 
-    /** Cuts the long lease of a group of one. */
+    /** Shortens the long lease of a single-node group, because the new follower may become a voter. */
     @Override
     public void followerJoined() {
         lease.limit(moments.now().nanos() + Quorum.LEASE.toNanos());
         stepAfter.accept(Duration.ZERO);
     }
 
-    /** Another node leads, or none. */
+    /** Ends the lease when Ratis reports that this node is no longer the leader. */
     void ceasedToLead() {
         lease.end();
         stepAfter.accept(Duration.ZERO);
     }
 
-    /** Gives leadership away and never takes it again. Blocks until another node leads, for two seconds at most. */
+    /** Gives up leadership permanently. Blocks until another node is the leader, for at most two seconds. */
     void leave() {
         if (forced.isValid()) {
             return;
@@ -200,10 +205,10 @@ final class Leadership implements Quorum.Events {
     }
 
     /**
-     * Begins to give leadership away, and takes it back should nobody take over. Returns at once.
+     * Starts a leadership transfer in the background. This node resumes as leader if no follower takes over.
      *
-     * @param target the name of the node that shall lead, empty for any
-     * @return {@code ok}, or why it is not even tried
+     * @param target the name of the new leader, or an empty string for any follower
+     * @return {@code ok}, or the reason why no transfer was started
      */
     String transfer(String target) {
         if (forced.isValid()) {
@@ -234,7 +239,7 @@ final class Leadership implements Quorum.Events {
             LOG.info("{} gave leadership to {}, as was asked for", members.name(), node.leader());
             return;
         }
-        // An announcement takes the note of release back. Ratis refuses it at once while a transfer is under way.
+        // A new announcement revokes the release note. Ratis rejects writes while a transfer is in progress, so retry.
         while (node.isLeaderReady() && !Thread.currentThread().isInterrupted()) {
             if (commit(announcement)) {
                 LOG.warn("none of {} took over leadership; {} goes on", successors, members.name());
@@ -246,8 +251,8 @@ final class Leadership implements Quorum.Events {
     }
 
     /**
-     * Has another node lead, and goes on leading if none takes over. Writes nothing: the successor waits until this node's lease has run
-     * out. Returns at once.
+     * Asks the followers, in the background, to take over leadership; this node stays leader if none does. No release
+     * note is written, so the successor waits until this node's lease has expired.
      */
     void resign() {
         RaftPeerClient.THREADS
@@ -262,14 +267,14 @@ final class Leadership implements Quorum.Events {
                 .start();
     }
 
-    /** Returns whether another node is known to lead. The lease must have ended before. */
+    /** Transfers leadership, and returns whether another node is now the leader. The lease must already have ended. */
     private boolean handOver(List<RaftPeerId> successors) {
         long deadline = moments.now().nanos() + HAND_OVER_LIMIT.toNanos();
-        // The successor finds this in its log, and need not wait for the lease to run out.
+        // The successor finds this release note in its log, and need not wait for the lease to expire.
         boolean noted = commit(new LeaderNote.Released(members.name()));
         LOG.debug("{} to be succeeded by one of {}, release in the log: {}", members.name(), successors, noted);
 
-        // Ask each to stand for election, the follower with most of the log first.
+        // Ask each follower to start an election, beginning with the one that has the longest log.
         for (RaftPeerId successor : successors) {
             long left = deadline - moments.now().nanos();
             if (isLedByAnother() || left <= 0 || !node.isLeaderReady()) {
@@ -281,7 +286,7 @@ final class Leadership implements Quorum.Events {
             }
         }
 
-        // This node has stepped down, and hears from the new leader in a moment.
+        // If this node has stepped down, wait for the first message from the new leader.
         while (!isLedByAnother() && !node.isLeaderReady() && moments.now().nanos() < deadline) {
             LockSupport.parkNanos(POLL_NANOS);
         }

@@ -27,11 +27,11 @@ import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on their way into the log, and from there to the rules of all nodes: Ratis writes an entry to the disks of a majority, then the
- * {@link RulesStateMachine} of each node applies it, and its answer on this node is the outcome. The number of commands under way is bounded,
- * and each has an outcome within a bounded time.
+ * Submits commands to the raft log and reports their outcomes. Ratis writes each entry to the disks of a majority, then
+ * the {@link RulesStateMachine} of each node applies it; the result on this node is the outcome. Both the number of
+ * commands in flight and the time until an outcome are bounded.
  *
- * <p>Thread-safe. Nothing here waits on the caller's thread; outcomes come on the thread for listeners.
+ * <p>Thread-safe and non-blocking. Outcomes are delivered on the listener thread.
  */
 final class Proposals {
     private final RaftNode node;
@@ -44,12 +44,14 @@ final class Proposals {
     private final Moments moments;
     private final Semaphore room;
 
-    /** For each command under way, what ends it as unknown for a reason. */
+    /** One callback per command in flight, which completes that command as {@code Unknown} with a given reason. */
     private final Set<Consumer<String>> underWay = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param sender hands them to Ratis, which may make it wait
-     * @param events for whoever waits for outcomes
+     * Creates the submitter of raft commands.
+     *
+     * @param sender passes commands to Ratis, which may block
+     * @param events delivers the outcomes to callers
      */
     Proposals(
             RaftNode node,
@@ -71,18 +73,18 @@ final class Proposals {
         this.room = new Semaphore(tuning.maxInFlight());
     }
 
-    /** Has the group carry out a command. Returns at once. */
+    /** Submits a command to the raft group without blocking. */
     CompletionStage<CommandResult> submit(RuleCommand command) {
         if (leadership.isOver()) {
             return CompletableFuture.completedFuture(new CommandResult.NoLeader());
         }
-        // A member of an older version would stop at an exemption.
+        // A member running an older freno would stop when it reads an exemption from the log.
         boolean allRead = RuleCommandCodec.versionOf(command) == RuleCommandCodec.WITHOUT_EXEMPTIONS;
         String why = allRead ? null : members.whyNoExemptions();
         if (why != null) {
             return CompletableFuture.completedFuture(new CommandResult.Refused(why));
         }
-        // Rules that are over are kept for a day. They give up their places if these are needed.
+        // Expired rules are kept for a day. If they make the command exceed the rule limit, drop them and retry.
         return propose(command)
                 .thenCompose(result -> isRefusedForEndedRules(command, result)
                         ? propose(new RuleCommand.DropExpired(moments.now().epochMillis()))
@@ -106,7 +108,7 @@ final class Proposals {
         return node.isLeaderReady() ? propose(bytes) : CompletableFuture.completedFuture(new CommandResult.NoLeader());
     }
 
-    /** Proposes a note of the leader. The replicated state shows whether it was committed. */
+    /** Appends a leader note to the raft log, and ignores the outcome. The state machine shows whether it committed. */
     void note(LeaderNote note) {
         var _ = propose(LeaderNote.encode(note));
     }
@@ -130,7 +132,7 @@ final class Proposals {
     }
 
     private void send(byte[] entry, CompletableFuture<CommandResult> outcome) {
-        if (outcome.isDone()) { // its time was over before it was sent
+        if (outcome.isDone()) { // The command timed out while queued.
             room.release();
             return;
         }
@@ -158,15 +160,14 @@ final class Proposals {
         RaftException error = reply.getException();
         return switch (error) {
             case LeaderNotReadyException _, LeaderSteppingDownException _ -> new CommandResult.NoLeader();
-            // Ratis says this also of commands in the log, which it lets go of when it steps down. They may be
-            // committed yet.
+            // Ratis also reports this for logged commands when the leader steps down. They may still commit.
             case NotLeaderException _ -> new CommandResult.Unknown("this node ceased to lead while it was under way");
             case StateMachineException refused -> new CommandResult.Refused(String.valueOf(refused.getMessage()));
             case null, default -> unknown(error);
         };
     }
 
-    /** It may have failed after the command was in the log. */
+    /** Maps an unexpected error to an unknown outcome, because the command may already be in the raft log. */
     private static CommandResult unknown(@Nullable Throwable error) {
         return new CommandResult.Unknown(
                 error == null ? "no reason given" : String.valueOf(JavaUtils.unwrapCompletionException(error)));

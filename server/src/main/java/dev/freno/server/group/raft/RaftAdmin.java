@@ -26,20 +26,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at a running group and changes it, from outside, through the raft ports of its nodes. The configuration says
- * where to begin; who is a member is asked of the group.
+ * Implements {@code freno group}: inspects a running raft group, and changes its members or leader through the nodes'
+ * raft ports. The configuration only supplies the first addresses; the membership comes from the group.
  *
- * <p>Thread-safe. All calls block: {@link #status} for nine seconds at most, the others for some minutes at most. A change
- * that fails can be asked for again: what is there already is said to be so, and nothing is done twice.
+ * <p>Thread-safe. All calls block: {@link #status} for at most nine seconds, the others for a few minutes at most. A
+ * failed change can be retried safely, because steps that are already done are not repeated.
  */
 public final class RaftAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAdmin.class);
     private static final int ROUNDS = 100;
 
-    /** A node that is just making its part of the group cannot tell about it for a moment. */
+    /**
+     * How many polls a new node may fail before it counts as down. A node is briefly unreachable while initializing.
+     */
     private static final int ROUNDS_TO_ANSWER = 10;
 
-    /** How often a change is begun that ends because a node catches up too slowly. */
+    /** The maximum attempts at a membership change that times out because the new node catches up too slowly. */
     private static final int ATTEMPTS = 5;
 
     private static final long ROUND_MILLIS = 200;
@@ -54,16 +56,16 @@ public final class RaftAdmin {
     }
 
     /**
-     * For the group of this configuration; asks nobody yet.
+     * Creates an admin client for the configured raft group, without connecting yet.
      *
-     * @throws GroupStartException if the configured addresses or certificates cannot be used
+     * @throws GroupStartException if the configured addresses or certificates are unusable
      */
     public static RaftAdmin of(GroupSettings.Raft settings) throws GroupStartException {
         Membership configured = Membership.of(settings);
         return new RaftAdmin(configured, RaftPeerClient.patient(configured, RatisSettings.parameters(settings)));
     }
 
-    /** The members by a configuration, in the order of their addresses. */
+    /** Returns the raft addresses of the configured members, sorted. */
     public static List<InstanceKey> configured(GroupSettings.Raft settings) throws GroupStartException {
         return Membership.of(settings).all();
     }
@@ -85,11 +87,12 @@ public final class RaftAdmin {
     }
 
     /**
-     * Adds a running node that has no data. It catches up before it votes. Does nothing if it is a member.
+     * Adds a running node without raft data to the group. The node catches up with the log before it becomes a voter.
+     * Does nothing if the node is already a member.
      *
-     * @param address {@code host:port}; without a port that of this configuration's node
-     * @param progress told, in lines for people, how far it is
-     * @throws GroupChangeException if nothing is known to have changed: why, and what to do
+     * @param address {@code host:port}; the port defaults to the raft port of the local configuration
+     * @param progress receives progress messages for the operator
+     * @throws GroupChangeException if the change was not confirmed; the message says why, and what to do
      */
     public void add(String address, Consumer<String> progress) throws GroupChangeException {
         InstanceKey added = parse(address);
@@ -157,9 +160,9 @@ public final class RaftAdmin {
     }
 
     /**
-     * Removes a member, which may be down. Where it leads, another takes over first.
+     * Removes a member from the raft group, even if it is down. If the member is the leader, it hands over first.
      *
-     * @throws GroupChangeException if nothing is known to have changed: why, and what to do
+     * @throws GroupChangeException if the change was not confirmed; the message says why, and what to do
      */
     public void remove(String address, Consumer<String> progress) throws GroupChangeException {
         InstanceKey removed = parse(address);
@@ -167,7 +170,7 @@ public final class RaftAdmin {
         GroupReport.Leader leader = settledLeader(report);
         Set<InstanceKey> members = leader.view().members();
         if (!members.contains(removed)) {
-            // Perhaps a slip: who stops the node that was meant takes a member away from the group.
+            // Fail, because this may be a typo: the operator would go on to stop a node that is still a member.
             throw new GroupChangeException(removed + " is no member: the group is " + members);
         }
         if (members.size() == 1) {
@@ -192,10 +195,11 @@ public final class RaftAdmin {
     }
 
     /**
-     * Has the leader hand over, in its own way: it ceases to answer as leader before another begins. Does nothing if the target leads.
+     * Asks the leader to transfer leadership. The old leader stops answering as leader before the new leader starts.
+     * Does nothing if the target is already the leader.
      *
-     * @param target which node shall lead; null leaves that to the leader
-     * @throws GroupChangeException if another is not known to lead: why, and what to do
+     * @param target the address of the new leader; null lets the current leader choose
+     * @throws GroupChangeException if the transfer was not confirmed; the message says why, and what to do
      */
     public void transfer(@Nullable String target, Consumer<String> progress) throws GroupChangeException {
         InstanceKey wanted = target == null ? null : parse(target);
@@ -219,8 +223,9 @@ public final class RaftAdmin {
             if (!answer.isEmpty() && !answer.equals("ok")) {
                 throw new GroupChangeException(before.address() + " refused: " + answer);
             }
-        } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
-            // It may have ceased to lead before it could answer; whether it has is seen next.
+        // Failed gRPC calls throw unchecked exceptions. The leader may have stepped down before it could reply; the
+        // loop below finds out.
+        } catch (IOException | RuntimeException e) {
             LOG.debug("no answer from {}", before.address(), e);
         }
         for (int round = 0; round < ROUNDS; round++) {
@@ -242,7 +247,7 @@ public final class RaftAdmin {
         return settledLeader(look());
     }
 
-    /** Waits for a leader whose membership is not just being changed. */
+    /** Waits until the group has a leader and no membership change is in progress. */
     private GroupReport.Leader settledLeader(GroupReport first) throws GroupChangeException {
         GroupReport report = first;
         for (int round = 0; round < ROUNDS; round++) {
@@ -260,7 +265,11 @@ public final class RaftAdmin {
         throw new GroupChangeException("the group has no leader, so it cannot be changed: see freno group status");
     }
 
-    /** @param meanwhile run each second until the group has agreed */
+    /**
+     * Changes the raft membership, and retries if a new node catches up too slowly.
+     *
+     * @param meanwhile runs once per second until the change is committed
+     */
     private void change(GroupReport.Leader first, Set<InstanceKey> to, Runnable meanwhile) throws GroupChangeException {
         GroupReport.Leader leader = first;
         FutureTask<?> change = begin(leader, to);
@@ -275,7 +284,8 @@ public final class RaftAdmin {
                 Thread.currentThread().interrupt();
                 throw new GroupChangeException("interrupted; the change may still be made", e);
             } catch (ExecutionException e) {
-                // The leader gives up on a node that does not catch up in time, which then goes on from where it is.
+                // The leader gives up on a node that catches up too slowly. A retry continues from that node's
+                // progress.
                 if (attempt == ATTEMPTS || !(e.getCause() instanceof ReconfigurationTimeoutException)) {
                     throw new GroupChangeException(
                             "no confirmation that the group has changed from "

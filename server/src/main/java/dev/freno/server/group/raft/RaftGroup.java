@@ -43,17 +43,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group by raft; a node that is configured alone is a group of one.
+ * A group that elects its leader and replicates its rules with raft. A node without peers is a group of one.
  *
- * <p>A throttle that is {@link #submit}ted goes into the log of the leader ({@link Proposals}). When a majority has it
- * on disk, each node applies it to its rules ({@link RulesStateMachine}), and the client is answered. So it outlives
- * the leader: {@link Leadership} describes what happens when one dies.
+ * <p>A throttle passed to {@link #submit} is appended to the leader's log ({@link Proposals}). When a majority has the
+ * entry on disk, each node applies it to its rules ({@link RulesStateMachine}), and the client gets its response. The
+ * throttle therefore survives the leader's failure, which {@link Leadership} describes.
  *
- * <p>Thread-safe. The listener, the results and the news of a fatal end all come on one thread of the group, in order.
+ * <p>Thread-safe. Listener calls, command results and fatal errors are delivered in order on one thread.
  *
- * <p>A forced node answers as leader while it sees nothing of its group, even when its own part in the group is over
- * ({@link ForcedClaim}); commands still need the group. At most {@link RaftTuning#maxInFlight} commands are under way;
- * for one more it is busy and changes nothing.
+ * <p>With {@code ForceLeadership}, a node acts as leader while its group is down, even after its own raft server has
+ * failed ({@link ForcedClaim}); commands still need a majority. Commands beyond {@link RaftTuning#maxInFlight} are
+ * rejected as busy.
  */
 public final class RaftGroup implements Group {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
@@ -69,13 +69,13 @@ public final class RaftGroup implements Group {
     private final LeaderNote.Announced announcement;
     private final DataDirectory directory;
 
-    /** Does what is due, and never waits. */
+    /** Runs periodic tasks, such as lease renewal. These tasks must not block. */
     private final Worker clock;
 
-    /** Hands commands to Ratis, which may make it wait. */
+    /** Passes commands to Ratis. It is a separate thread because Ratis may block. */
     private final Worker sender;
 
-    /** Runs the code of listeners, and of whoever waits for results. */
+    /** Runs listener callbacks and delivers command results. */
     private final Worker events;
 
     private final RaftPeerClient port;
@@ -111,7 +111,8 @@ public final class RaftGroup implements Group {
         announcement = new LeaderNote.Announced(members.name(), http);
         Parameters parameters = RatisSettings.parameters(settings);
         port = new RaftPeerClient(members, parameters);
-        directory = DataDirectory.open(settings.dataDir()); // the last that may fail
+        // Keep this the last step that can fail, so that the directory's lock is not leaked.
+        directory = DataDirectory.open(settings.dataDir());
         clock = new Worker("freno-raft-clock", moments);
         sender = new Worker("freno-raft-sender", moments);
         events = new Worker("freno-raft-events", moments);
@@ -138,18 +139,19 @@ public final class RaftGroup implements Group {
         announceFromNanos = moments.now().nanos();
     }
 
-    /** Whether a node has kept its part of a group in this directory. */
+    /** Returns whether the directory contains the raft data of a node. */
     public static boolean isIn(Path directory) {
         return DataDirectory.isUsed(directory);
     }
 
     /**
-     * Joins the group. Returns when the node takes part in it, which is before it leads; the listener hears of that.
+     * Starts this node's raft server, without waiting for an election. The listener is notified if the node becomes the
+     * leader.
      *
-     * @param http where this node serves HTTP, for the others to be told when it leads; null where it cannot say
-     * @param onFatal told, once, why this node's part in the group is over while the process lives: its disk is full,
-     *     or its log holds what it cannot apply. The process should end with an error, to be started again
-     * @throws GroupStartException if it cannot take part; nothing is left open
+     * @param http this node's HTTP address, announced to the other nodes when it is the leader; null if unknown
+     * @param onFatal called once with the reason if this node's raft server fails permanently, for example on a full
+     *     disk or a log entry that cannot be applied. The process should then exit with an error and be restarted
+     * @throws GroupStartException if the node cannot join the group; no resources are left open
      */
     public static RaftGroup open(
             GroupSettings.Raft settings,
@@ -203,10 +205,10 @@ public final class RaftGroup implements Group {
         clock.executeAfter(tuning.snapshotEvery(), () -> clock.repeat(tuning::snapshotEvery, this::takeSnapshot));
     }
 
-    /** What a node does every 50 ms. */
+    /** Renews the lease, announces this node if it is the leader, and notifies the listener. Runs every 50 ms. */
     private void step() {
         if (!started) {
-            return; // elected at once, being alone
+            return; // A single node can be elected before its start is complete.
         }
         Moment now = moments.now();
         try {
@@ -215,7 +217,7 @@ public final class RaftGroup implements Group {
                 return;
             }
             leadership.renew(now);
-            // The others pass checks on to where the leader serves HTTP.
+            // Announce the leader's HTTP address, because the followers forward checks to it.
             if (leadership.mayLead() && !announcement.equals(machine.announced()) && now.nanos() >= announceFromNanos) {
                 announceFromNanos = now.nanos() + ANNOUNCE_EVERY.toNanos();
                 proposals.note(announcement);
@@ -226,8 +228,8 @@ public final class RaftGroup implements Group {
     }
 
     /**
-     * Ratis 3.3.0 leaves a follower that returns empty to a quiet group waiting until anything is written. This entry
-     * drops no rule, and shows whether the disk works.
+     * Appends a no-op entry to the raft log. In Ratis 3.3.0, a follower that rejoins an idle group without data does
+     * not catch up until something is written. The entry also tests whether the leader's disk works.
      */
     private void writeHeartbeat() {
         if (leadership.mayLead() && !node.isSole()) {
@@ -235,7 +237,9 @@ public final class RaftGroup implements Group {
         }
     }
 
-    /** A quiet group does not reach the number of entries at which Ratis asks for a snapshot. */
+    /**
+     * Takes a snapshot if there are new commands. An idle group never reaches Ratis' threshold for automatic snapshots.
+     */
     private void takeSnapshot() {
         if (node.isAlive() && machine.hasUnsavedCommands()) {
             node.takeSnapshot();
@@ -246,12 +250,12 @@ public final class RaftGroup implements Group {
         news.tellLeadership();
     }
 
-    /** This node's part in the group is over, for good while the process lives. */
+    /** Handles a fatal raft error: this node leaves the group until the process is restarted. */
     private synchronized void die(String why) {
         if (!closed.get() && fatal == null) {
             fatal = why;
             leadership.endForGood();
-            if (started) { // else it is the reason why the start fails, or is told when that is through
+            if (started) { // During the start, the error either fails the start or is reported after it.
                 tellDeath(why);
             }
         }
@@ -288,7 +292,7 @@ public final class RaftGroup implements Group {
         boolean alive = !closed.get() && fatal == null && node.isAlive();
         String leader = alive ? node.leader() : null;
         if (members.name().equals(leader) && !proven) {
-            leader = null; // Ratis may still name this node when its proof has run out
+            leader = null; // Ratis may still name this node after its lease has expired.
         }
         String state = alive && proven ? "Leader" : !alive || node.isFollower() ? "Follower" : "Candidate";
         return new GroupStatus(
@@ -302,7 +306,7 @@ public final class RaftGroup implements Group {
                 null);
     }
 
-    /** As announced; until that is heard, where it would be if all nodes were set up alike. */
+    /** Returns the leader's announced HTTP address. Until then, assumes that the leader uses this node's HTTP port. */
     private @Nullable InstanceKey leaderHttp(@Nullable String leader) {
         LeaderNote.Announced heard = machine.announced();
         InstanceKey own = announcement.http();
@@ -312,7 +316,10 @@ public final class RaftGroup implements Group {
         return leader == null || own == null ? null : usualHttp(leader, own);
     }
 
-    /** Null if only this node can be there: on one machine, each node has a port of its own. */
+    /**
+     * Guesses the leader's HTTP address from its raft host and this node's HTTP port. Returns null if the guess is this
+     * node's own address, which happens when several nodes share a machine.
+     */
     static @Nullable InstanceKey usualHttp(String leader, InstanceKey own) {
         InstanceKey usual =
                 new InstanceKey(InstanceKey.parse(leader, own.port()).host(), own.port());
@@ -339,7 +346,7 @@ public final class RaftGroup implements Group {
         return all;
     }
 
-    /** What the state machine answers to an operator. */
+    /** Sends an administrative query, such as {@code transfer}, directly to this node's state machine. */
     CompletableFuture<String> query(String text) {
         return machine.query(Message.valueOf(text))
                 .thenApply(answer -> answer.getContent().toStringUtf8());
@@ -352,7 +359,10 @@ public final class RaftGroup implements Group {
         }
     }
 
-    /** Leaves the group. Commands under way end as unknown. Not to be called from the listener or a result. */
+    /**
+     * Leaves the group. Commands in flight end with an unknown outcome. Do not call this from a listener or from a
+     * command's completion callback.
+     */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {

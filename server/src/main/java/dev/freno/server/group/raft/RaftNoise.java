@@ -1,31 +1,32 @@
 package dev.freno.server.group.raft;
 
 /**
- * What Ratis logs without any use to an operator. For a node that is down it logs several lines a second, and for one
- * that starts or stops errors with stacks; freno says once which node is unreachable, and when it answers again.
+ * Identifies Ratis log messages that are useless to an operator. Ratis logs several lines per second about a node that
+ * is down, and stack traces when a node starts or stops. freno itself logs once when a node becomes unreachable, and
+ * once when it is back.
  */
 public final class RaftNoise {
     private static final String TRANSPORT = "org.apache.ratis.grpc.";
     private static final String DIVISION = "org.apache.ratis.server.RaftServer$Division";
     private static final String REFUSED_ENTRIES = "{}: Failed appendEntries*";
 
-    /**
-     * It warns at each attempt to reach a node whose name stands for no address, such as that of a pod that is pending.
-     */
+    /** The gRPC logger that warns at each attempt to reach an unresolvable host name, such as that of a pending pod. */
     private static final String CHANNELS = "ManagedChannelImpl";
 
-    /** It finds freno's own registry of meters beside the one of its interface, and uses the right one. */
+    /** The Ratis logger that warns about finding two metric registries, although Ratis correctly picks freno's. */
     private static final String SERVICES = "org.apache.ratis.util.ServiceUtils";
 
-    /** The name of its JMX bean cannot hold the colon of an address; nothing of freno reads that bean. */
+    /**
+     * The Ratis logger that reports a failed JMX registration, caused by the colon in an address. freno needs no JMX.
+     */
     private static final String BEANS = "org.apache.ratis.util.JmxRegister";
 
     private RaftNoise() {}
 
     /**
-     * Whether a line can be left out of the log, unless libraries are debugged.
+     * Returns whether a log message should be suppressed, unless debug logging of libraries is on.
      *
-     * @param message without its arguments
+     * @param message the message's format string, without its arguments
      */
     public static boolean isNoise(String logger, boolean isError, String message) {
         return switch (logger) {

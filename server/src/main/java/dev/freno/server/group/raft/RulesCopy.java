@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy of the rules on this node's disk, for a group that keeps them elsewhere. It is stored as a snapshot.
+ * A local copy of the rules for a node whose group uses the MySQL backend, stored in the raft snapshot format.
  *
- * <p>Blocks. For one thread at a time.
+ * <p>Methods block. Not thread-safe.
  */
 public final class RulesCopy {
     private static final Logger LOG = LoggerFactory.getLogger(RulesCopy.class);
@@ -23,12 +23,16 @@ public final class RulesCopy {
     private final Outage outage = new Outage();
     private @Nullable Rules copied;
 
-    /** @param state the node's directory; null if it has none, and then nothing is copied */
+    /**
+     * Creates the local copy of the rules without reading it yet.
+     *
+     * @param state the node's state directory; null disables the copy
+     */
     public RulesCopy(@Nullable Path state) {
         directory = state == null ? null : state.resolve("rules");
     }
 
-    /** The rules as an earlier process knew them; null if there is no copy, or it cannot be read. */
+    /** Returns the rules that an earlier process saved on disk, or null if the copy is missing or unreadable. */
     public @Nullable Rules read() {
         if (directory != null && Files.isDirectory(directory)) {
             try {
@@ -40,7 +44,7 @@ public final class RulesCopy {
         return copied;
     }
 
-    /** Replaces the copy if the rules have changed. */
+    /** Saves the rules on disk if they have changed since the last save. */
     public void write(Rules rules) {
         if (directory == null || rules.equals(copied)) {
             return;

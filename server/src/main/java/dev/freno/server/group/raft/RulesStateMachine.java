@@ -52,19 +52,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicated state: one immutable {@link Rules} and the last announcement of a leader, changed only by applying the
- * log's commands and notes in their order. The reply to a command is empty, or says why the rules refused it.
+ * The raft state machine. It holds the immutable {@link Rules} and the latest leader announcement, and changes them
+ * only by applying log entries in order. The reply to a command is empty, or the reason for its rejection.
  *
- * <p>Rules that are over are kept until a command drops them, so a clock that was wrong for a while has ended none. Only what is
- * in force by this node's own clock is shown.
+ * <p>Expired rules are kept until a command drops them, so a temporarily wrong clock deletes none. Readers see only the
+ * rules that are in force by this node's clock.
  *
- * <p>Entries are applied and snapshots taken on one thread of Ratis; {@link #rules} may be read on any. Not final, for tests have
- * one of a freno to come.
+ * <p>One Ratis thread applies entries and takes snapshots; any thread may call {@link #rules}. The class is not final,
+ * so that tests can simulate a future version of freno.
  */
 public class RulesStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RulesStateMachine.class);
 
-    /** How many entries a failed snapshot is let rest. */
+    /** The number of log entries to wait before retrying a failed snapshot. */
     private static final int ENTRIES_BEFORE_RETRY = 1000;
 
     private static final long NO_TERM = -1;
@@ -80,22 +80,29 @@ public class RulesStateMachine extends BaseStateMachine {
     private volatile Rules kept = Rules.NONE;
     private volatile Rules inForce = Rules.NONE;
 
-    /** The rules after the last entry on disk, committed or not. A forced node uses them until there is a leader; else null. */
+    /**
+     * The rules including uncommitted log entries on disk. A node with {@code ForceLeadership} uses these rules until
+     * the group has a leader; otherwise null.
+     */
     private volatile @Nullable Rules logged;
 
     private volatile LeaderNote.@Nullable Announced announced;
     private volatile boolean unsaved;
     private final AtomicBoolean telling = new AtomicBoolean();
 
-    /** The term whose leader has said that it claims to lead no more, {@link #NO_TERM} for none. */
+    /** The raft term whose leader has released its lease, or {@link #NO_TERM}. */
     private long releasedTerm = NO_TERM;
 
     private long nextSnapshotFrom;
 
-    /** By the newest entry that names them; empty before the first. */
+    /** The raft addresses of the members, from the latest configuration entry; empty before the first such entry. */
     private Set<String> members = Set.of();
 
-    /** @param onDeath told, under locks of Ratis, why this node's part in the group is over for good while the process lives */
+    /**
+     * Creates a state machine without rules.
+     *
+     * @param onDeath receives the reason for a fatal raft error; called while Ratis holds its locks
+     */
     RulesStateMachine(
             DataDirectory directory,
             Leadership leadership,
@@ -113,17 +120,19 @@ public class RulesStateMachine extends BaseStateMachine {
         this.moments = moments;
     }
 
-    /** The rules in force at the last {@link #lookAtClock}. */
+    /** Returns the rules that were in force at the last {@link #lookAtClock}. */
     Rules rules() {
         return inForce;
     }
 
-    /** All rules that are stored, even if they are over. */
+    /** Returns all stored rules, including expired ones. */
     Rules kept() {
         return kept;
     }
 
-    /** Looks which rules are in force now. To be called from time to time. */
+    /**
+     * Recomputes which rules are in force, and notifies the listener of changes. Call periodically, as rules expire.
+     */
     synchronized void lookAtClock() {
         Rules newest = logged;
         Rules now = (newest == null ? kept : newest).activeAt(moments.now().epochMillis());
@@ -133,7 +142,7 @@ public class RulesStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Tells several changes as one while the listener is busy. */
+    /** Notifies the listener that the rules have changed. Changes are coalesced while the listener is busy. */
     private void tellRules() {
         if (!telling.getAndSet(true)) {
             events.execute(() -> {
@@ -143,12 +152,12 @@ public class RulesStateMachine extends BaseStateMachine {
         }
     }
 
-    /** The last announcement of a leader. */
+    /** Returns the name and HTTP address that a leader last announced in the raft log, or null. */
     LeaderNote.@Nullable Announced announced() {
         return announced;
     }
 
-    /** Whether there are commands that no snapshot holds, so that a restart would have to apply them again. */
+    /** Returns whether commands were applied after the last snapshot, so that a restart would have to replay them. */
     boolean hasUnsavedCommands() {
         return unsaved;
     }
@@ -164,12 +173,14 @@ public class RulesStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
-    /** Looks at the files before Ratis does, which would drop what it cannot read. */
+    /**
+     * Validates the log and loads the latest snapshot before Ratis opens them, because Ratis drops unreadable entries.
+     */
     private void restore(RaftStorage raftStorage) throws IOException {
         Path snapshots = raftStorage.getStorageDir().getStateMachineDir().toPath();
         SnapshotStore store = new SnapshotStore(Files.createDirectories(snapshots));
         if (directory.isRenaming()) {
-            // This node is alone and has a new name: its new group begins with the rules of the old one.
+            // A single node was renamed: seed its new group with the rules of its old group.
             store.write(StoredGroup.rules(directory.renamed()));
         }
         RulesSnapshot found = store.restore(
@@ -180,13 +191,13 @@ public class RulesStateMachine extends BaseStateMachine {
             publish(found, store.fileOf(found));
         }
         if (leadership.mayBeForced()) {
-            // Without a leader, Ratis does not apply the entries after the snapshot.
+            // Without a leader, Ratis does not apply the entries after the snapshot, so read them from the files.
             logged = StoredGroup.rules(directory.group()).rules();
             lookAtClock();
         }
     }
 
-    /** From now on, only committed entries matter. */
+    /** Discards the rules that were read from uncommitted log entries, now that the group has a leader. */
     private void foundLeader() {
         logged = null;
         lookAtClock();
@@ -207,8 +218,8 @@ public class RulesStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Makes Ratis count on exactly this snapshot. Left to itself it prefers an older one where a crash came before the
-     * newer one's MD5 file, and would then apply entries twice.
+     * Registers this snapshot with Ratis as the latest. If a crash left the snapshot without its MD5 file, Ratis would
+     * otherwise pick an older snapshot and apply entries twice.
      */
     private void publish(RulesSnapshot snapshot, Path file) {
         MD5Hash md5 = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
@@ -222,7 +233,7 @@ public class RulesStateMachine extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
-    /** Takes over a snapshot that the leader has just installed. */
+    /** Loads the snapshot that the leader has just installed on this node. */
     @Override
     public void reinitialize() throws IOException {
         try {
@@ -249,7 +260,7 @@ public class RulesStateMachine extends BaseStateMachine {
         return storage;
     }
 
-    /** Refuses here what no node could apply: once in the log, it would stop them all. */
+    /** Rejects undecodable commands before they enter the raft log, where they would stop every node. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         byte[] bytes = request.getMessage().getContent().toByteArray();
@@ -261,9 +272,9 @@ public class RulesStateMachine extends BaseStateMachine {
         return super.startTransaction(request);
     }
 
-    /** A majority has this entry on disk. All nodes apply it, and so arrive at the same rules. */
+    /** Applies a committed log entry. Every node applies the same entries in order, and so gets the same rules. */
     @Override
-    @SuppressWarnings("ReferenceEquality") // the same object says that nothing changed
+    @SuppressWarnings("ReferenceEquality") // Unchanged rules are the same instance.
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         Rules.Change change = new Rules.Change(kept, null);
@@ -278,7 +289,7 @@ public class RulesStateMachine extends BaseStateMachine {
                 releasedTerm = entry.getTerm();
             }
         } catch (UnreadableException | RuntimeException e) {
-            // Going on without the entry, this node would disagree with the others.
+            // Stop, because skipping the entry would make this node's rules diverge from the other nodes'.
             String why = "cannot apply entry " + entry.getIndex() + " of the log: " + e.getMessage();
             onDeath.accept(why);
             throw new IllegalStateException(why, e);
@@ -298,13 +309,14 @@ public class RulesStateMachine extends BaseStateMachine {
         return new RulesSnapshot(applied.getTerm(), applied.getIndex(), kept, announced);
     }
 
-    /** Answers what {@link RaftPeerClient} asks. */
+    /** Answers the queries that {@link RaftPeerClient} sends, such as this node's HTTP address or supported formats. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         String text = request.getContent().toStringUtf8().strip();
         return CompletableFuture.completedFuture(
                 switch (text) {
-                    case "" -> Message.EMPTY; // a majority confirms that this node leads
+                    // The empty query only tests that a majority confirms this node as leader.
+                    case "" -> Message.EMPTY;
                     case RaftPeerClient.HTTP -> Message.valueOf(http == null ? "" : http.toString());
                     case RaftPeerClient.FORMAT ->
                         Message.valueOf(RuleCommandCodec.VERSION + " " + RulesSnapshot.VERSION);
@@ -323,7 +335,10 @@ public class RulesStateMachine extends BaseStateMachine {
                 });
     }
 
-    /** A failure leaves the log to grow; Ratis would try again, and log it, with each entry. */
+    /**
+     * Writes a snapshot of the rules. After a failure, the next 1000 entries are skipped, because Ratis would otherwise
+     * retry and log an error for every entry.
+     */
     @Override
     public long takeSnapshot() {
         RulesSnapshot snapshot = snapshot();
@@ -343,7 +358,7 @@ public class RulesStateMachine extends BaseStateMachine {
         return snapshot.index();
     }
 
-    /** Ignores the joint membership in the middle of a change. */
+    /** Notifies the listener of a completed membership change. The joint configuration during a change is ignored. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto latest) {
         if (latest.getOldPeersCount() == 0) {
@@ -367,7 +382,10 @@ public class RulesStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Comes before the first entry of this node's own term is counted as applied: the last one is of a term before. */
+    /**
+     * Starts the leader lease. Ratis calls this before it counts the new term's first entry as applied, so the last
+     * applied entry shows whether the previous term's leader released its lease.
+     */
     @Override
     public void notifyLeaderReady() {
         foundLeader();

@@ -4,23 +4,25 @@ import dev.freno.core.time.Moment;
 import java.time.Duration;
 
 /**
- * Notices when this machine's wall clock is set, by comparing it with the monotonic one. A machine may start with a wrong time, and
- * gets the right one some seconds later.
+ * Detects jumps of this machine's wall clock by comparing it with the monotonic clock. For example, a machine may boot
+ * with a wrong time that NTP corrects seconds later.
  *
  * <p>Not thread-safe.
  */
 final class SteadyClock {
-    /** After so long without being set the clock can be trusted with what is final. */
+    /**
+     * How long the wall clock must run without a jump before it is trusted for irreversible steps like deleting rules.
+     */
     static final Duration STEADY = Duration.ofHours(1);
 
-    /** Between two looks, a clock that is only corrected moves by much less. */
+    /** The smallest change of the wall clock that counts as a jump. Gradual NTP corrections are much smaller. */
     private static final Duration STEP = Duration.ofSeconds(1);
 
     private long aheadMillis;
     private long sinceNanos;
     private boolean isSeen;
 
-    /** Returns by how much the clock was set since the last look; zero if it was not. */
+    /** Returns how far the wall clock has jumped since the previous call, or zero if it has not jumped. */
     Duration look(Moment now) {
         long ahead = now.epochMillis() - now.nanos() / 1_000_000;
         Duration set = Duration.ofMillis(isSeen ? ahead - aheadMillis : 0);

@@ -1,14 +1,17 @@
 /**
- * A group by raft, on Apache Ratis. The way of a command, from the node that leads to the rules of all nodes:
+ * Leader election and rule replication with raft, built on Apache Ratis. For example, when an operator throttles an app
+ * in a group of three nodes:
  *
  * <ol>
- *   <li>{@code RaftGroup.submit} takes it, and {@code Proposals} has Ratis write it to the logs of all members.
- *   <li>When a majority has it on disk, each node's {@code RulesStateMachine} applies it to the rules.
+ *   <li>{@code RaftGroup.submit} accepts the command on the leader, and {@code Proposals} has Ratis append it to the
+ *       logs of all members.
+ *   <li>When two nodes have the entry on disk, each node's {@code RulesStateMachine} applies it to the rules, and the
+ *       operator gets the response.
  * </ol>
  *
- * <p>{@code Leadership} says which node may lead, and what happens when it dies. {@code RaftAdmin} looks at a group and changes it from
- * outside. The packages below this one are known to nothing else: {@code members} builds on {@code disk}, and both on {@code
- * ratis}.
+ * <p>{@code Leadership} decides when a node may act as leader, and describes a failover. {@code RaftAdmin} inspects and
+ * changes a group from outside. The subpackages are internal: {@code members} depends on {@code disk}, and both depend
+ * on {@code ratis}.
  */
 @NullMarked
 package dev.freno.server.group.raft;

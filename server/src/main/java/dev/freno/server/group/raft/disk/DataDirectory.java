@@ -24,30 +24,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory in which a node keeps its part of the group, held by a lock for as long as this is open. The lock is the
- * operating system's, so it ends with the process however that dies.
+ * The raft data directory of a node, locked while this object is open. The lock is an operating system file lock, so it
+ * is released however the process ends.
  */
 public final class DataDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final String LOCK_FILE = "freno.lock";
     private static final String STORAGE = "raft";
 
-    /** In bytes: some segments of the log, and a snapshot. */
+    /** The free bytes below which the disk counts as full: enough for several log segments and a snapshot. */
     private static final long ROOM = 4 << 20;
 
-    /** Exists while this node has no vote; says whether it is to be added without an operator. */
+    /**
+     * A marker file that exists while this node is not yet a voter. It records whether the node rejoins automatically.
+     */
     private static final String JOINING_FILE = "joining";
 
-    /** The data of a group of one that this node was before, until its rules are in the new group. */
+    /** The subdirectory with this node's former single-node group, kept until its rules are copied to the new group. */
     private static final String ALONE = "alone";
 
-    /** The data of a node that is alone, while it begins again under another name. */
+    /** The subdirectory with a single node's old raft data, kept while the node restarts under a new name. */
     private static final String RENAMED = "renamed";
 
     private static final String RETURNS = "returns";
     private static final String WAITS = "waits to be added";
 
-    /** Files by which the original freno's data directory is known. */
+    /** File names that identify a data directory of the original freno. */
     private static final List<String> ORIGINAL = List.of("freno-raft.db", "raft.db", "peers.json");
 
     private static final Set<PosixFilePermission> OWN_DIRECTORY = PosixFilePermissions.fromString("rwx------");
@@ -62,10 +64,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates the directory where it is missing, and takes hold of it.
+     * Creates the data directory if it is missing, and locks it.
      *
-     * @throws GroupStartException naming the directory, if another process holds it, it is not ours, or it cannot be
-     *     written
+     * @throws GroupStartException if the directory is locked by another process, belongs to the original freno, or is
+     *     not writable
      */
     public static DataDirectory open(Path configured) throws GroupStartException {
         Path path = configured.toAbsolutePath().normalize();
@@ -78,7 +80,7 @@ public final class DataDirectory implements AutoCloseable {
             }
         }
         try {
-            // A directory that freno makes is closed to all other users.
+            // Directories that freno creates are accessible only to their owner.
             Files.createDirectories(path.resolve(STORAGE), PosixFilePermissions.asFileAttribute(OWN_DIRECTORY));
             FileChannel channel = FileChannel.open(
                     path.resolve(LOCK_FILE),
@@ -98,7 +100,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Whether a group was begun in a directory that nobody need hold. */
+    /** Returns whether a directory contains raft data of a group. Does not need the directory's lock. */
     public static boolean isUsed(Path configured) {
         return Files.isDirectory(
                 configured.resolve(STORAGE).resolve(Membership.GROUP.getUuid().toString()));
@@ -116,7 +118,7 @@ public final class DataDirectory implements AutoCloseable {
         lock.truncate(0);
         lock.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"), 0);
 
-        // Files may be older, or made by a process that let others read. A directory that was given stays as it is.
+        // Restrict existing files, which may be readable by others. The top directory keeps its permissions.
         try (Stream<Path> files = Files.walk(storage())) {
             Files.setPosixFilePermissions(path.resolve(LOCK_FILE), OWN_FILE);
             for (Path file : (Iterable<Path>) files::iterator) {
@@ -131,14 +133,18 @@ public final class DataDirectory implements AutoCloseable {
         try {
             return lock.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // another group of this process holds it
+            return null; // Another group in this JVM holds the lock.
         }
     }
 
-    /** That its disk is full, in a sentence without a full stop; null if there is room. */
+    /**
+     * Returns a warning, without a final period, if the data directory's disk is full or the directory is gone;
+     * otherwise null.
+     */
     public @Nullable String shortage() {
         long free =
-                path.toFile().getUsableSpace(); // a FileStore would need the mount point, which a chroot does not show
+                // A FileStore would need the mount point, which is not visible in a chroot.
+                path.toFile().getUsableSpace();
         if (free >= ROOM) {
             return null;
         }
@@ -148,13 +154,13 @@ public final class DataDirectory implements AutoCloseable {
                 : "The directory " + path + " is gone. Rules, events and history cannot be kept";
     }
 
-    /** Why a node can no longer use this directory, with its path, since the cause may be its disk. */
+    /** Adds the data directory's path, and a full disk if that applies, to the message of a fatal raft error. */
     public String failure(String cause) {
         String shortage = shortage();
         return shortage == null ? cause + " (data directory " + path + ")" : shortage + " (" + cause + ")";
     }
 
-    /** Where Ratis keeps its files; nothing else is there. */
+    /** Returns the Ratis storage directory, which contains only Ratis' files. */
     public Path storage() {
         return path.resolve(STORAGE);
     }
@@ -163,12 +169,12 @@ public final class DataDirectory implements AutoCloseable {
         return storage().resolve(Membership.GROUP.getUuid().toString());
     }
 
-    /** Whether there is anything of the group here; it may be no more than its frame. */
+    /** Returns whether the group's raft directory exists. The directory may not contain any log entries yet. */
     public boolean hasGroup() {
         return Files.isDirectory(group());
     }
 
-    /** Removes this node's part of the group: only for one that is proven not to be a member. */
+    /** Deletes this node's raft data. Safe only for a node that is confirmed not to be a member of the group. */
     public void forgetGroup() throws IOException {
         FileUtils.deleteFully(group());
     }
@@ -193,7 +199,7 @@ public final class DataDirectory implements AutoCloseable {
         forget(groupOfOne());
     }
 
-    /** The data under the old name, from {@link #beginRenaming} until {@link #endRenaming}. */
+    /** Returns the directory with the old name's raft data, between {@link #beginRenaming} and {@link #endRenaming}. */
     public Path renamed() {
         return path.resolve(RENAMED);
     }
@@ -206,7 +212,9 @@ public final class DataDirectory implements AutoCloseable {
         move(group(), renamed());
     }
 
-    /** To be called when the group under the new name is whole on disk. */
+    /**
+     * Syncs the renamed node's new raft data and deletes the old data. Call once the new group is completely written.
+     */
     public void endRenaming() throws IOException {
         try (Stream<Path> made = Files.walk(group())) {
             for (Path directory : made.filter(Files::isDirectory).toList()) {
@@ -217,13 +225,18 @@ public final class DataDirectory implements AutoCloseable {
         forget(renamed());
     }
 
-    /** Goes back to the old data. Nothing is lost: before {@link #endRenaming} the group under the new name takes no commands. */
+    /**
+     * Rolls back an interrupted renaming of the node. Nothing is lost, because the new group accepts no commands before
+     * {@link #endRenaming}.
+     */
     public void undoRenaming() throws IOException {
         forgetGroup();
         move(renamed(), group());
     }
 
-    /** Renames it first: if this is interrupted, the rest must not look like a whole group. */
+    /**
+     * Deletes a group's directory, renaming it first so that an interrupted deletion is not mistaken for valid data.
+     */
     private void forget(Path group) throws IOException {
         Path forgotten = group.resolveSibling(group.getFileName() + ".old");
         FileUtils.deleteFully(forgotten);
@@ -237,12 +250,12 @@ public final class DataDirectory implements AutoCloseable {
         sync(path);
     }
 
-    /** Whether this node began without being a member, and has not become one since. */
+    /** Returns whether this node started as a non-member, and has not become a voter since. */
     public boolean isJoining() {
         return Files.exists(path.resolve(JOINING_FILE));
     }
 
-    /** Whether this node was a member before, and is to be added again without an operator. */
+    /** Returns whether this node is a former member that lost its data, and rejoins without {@code freno group add}. */
     public boolean isReturning() throws IOException {
         return isJoining() && Files.readString(path.resolve(JOINING_FILE)).startsWith(RETURNS);
     }
@@ -255,7 +268,7 @@ public final class DataDirectory implements AutoCloseable {
         Files.deleteIfExists(path.resolve(JOINING_FILE));
     }
 
-    /** Writes a file so that it survives a crash at any moment, or not at all. */
+    /** Writes a file atomically and durably: after a crash, the new content is either complete or absent. */
     static Path write(Path directory, String name, byte[] content) throws IOException {
         Path file = directory.resolve(name);
         Path draft = directory.resolve(name + ".tmp");
@@ -270,7 +283,7 @@ public final class DataDirectory implements AutoCloseable {
         return file;
     }
 
-    /** Forces a file, or the names in a directory, to disk. */
+    /** Calls fsync on a file or a directory. */
     static void sync(Path path) throws IOException {
         try (FileChannel opened = FileChannel.open(path, StandardOpenOption.READ)) {
             opened.force(true);

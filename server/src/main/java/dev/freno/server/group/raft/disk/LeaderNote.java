@@ -7,8 +7,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the replicated log in which a leader tells about itself. As bytes, a note begins as a command does, with a version and a
- * kind; its format is the same in all versions. Strings are in Java's modified UTF-8 after a two-byte length:
+ * A raft log entry in which a leader announces itself or releases its lease. Like a command, a note starts with a
+ * version byte and a kind byte; its format is the same in all versions. Strings are in Java's modified UTF-8 after a
+ * two-byte length:
  *
  * <pre>
  *   6 announced:  leader string, present byte (1 HTTP), [host string, port int]
@@ -16,15 +17,19 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public sealed interface LeaderNote {
-    /** Not that of the newest commands: older members have to read it. */
+    /**
+     * The format version of leader notes. It stays below the latest command version, so that older members can read it.
+     */
     int VERSION = RuleCommandCodec.WITHOUT_EXEMPTIONS;
 
     int ANNOUNCED = 6;
     int RELEASED = 7;
 
-    /** The name of the leader in the group, and where it serves HTTP; null where it does not say. */
+    /**
+     * Announces a leader's name in the group and its HTTP address, which is null if the leader has none to announce.
+     */
     record Announced(String leader, @Nullable InstanceKey http) implements LeaderNote {
-        /** Writes it without version and kind. */
+        /** Serializes the announcement's fields, without the version and kind bytes. */
         void write(DataOutputStream out) throws IOException {
             out.writeUTF(leader);
             out.writeByte(http == null ? 0 : 1);
@@ -42,12 +47,12 @@ public sealed interface LeaderNote {
     }
 
     /**
-     * The leader of this entry's term claims to lead no more, so that its successor need not wait for its claim to run
-     * out. An {@link Announced} that comes later in the same term takes that back.
+     * Declares that the leader of this entry's term has released its lease, so its successor need not wait for the
+     * lease to expire. A later {@link Announced} in the same term revokes the release.
      */
     record Released(String leader) implements LeaderNote {}
 
-    /** Whether these bytes are to be read as a note, and not as a command. */
+    /** Returns whether a raft log entry is a leader note rather than a rule command. */
     static boolean isNote(byte[] bytes) {
         return bytes.length > 1
                 && bytes[0] >= 1
@@ -72,9 +77,9 @@ public sealed interface LeaderNote {
     }
 
     /**
-     * Reads a note.
+     * Decodes a leader note from a raft log entry.
      *
-     * @throws UnreadableException if these bytes are not exactly one
+     * @throws UnreadableException if the bytes are not exactly one valid note
      */
     static LeaderNote decode(byte[] bytes) throws UnreadableException {
         return StoredBytes.read(

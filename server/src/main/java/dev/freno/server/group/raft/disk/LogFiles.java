@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log's segment files, examined before Ratis opens them. Ratis takes whatever ends early for a write that never
- * finished and cuts it off; and it refuses to start after a torn write that left a wrong checksum. Here the two are told
- * apart: damage with nothing intact after it, in the segment that was being written, is a torn write of an entry nobody
- * was told about, and is cut off; any other damage may have hit an acknowledged command, and stops the node.
+ * Validates the segment files of the raft log before Ratis opens them. Ratis silently truncates a segment that ends
+ * early, and refuses to start after a torn write with a bad checksum. This class separates the two cases. Damage at the
+ * very end of the open segment is a torn write of an unacknowledged entry, and is truncated. Any other damage may
+ * affect an acknowledged command, and stops the node.
  *
- * <p>Not thread-safe; used while nothing else has the files open. Reads one segment at a time.
+ * <p>Not thread-safe. Use it while nothing else has the files open. Reads one segment at a time.
  */
 public final class LogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
@@ -31,16 +31,16 @@ public final class LogFiles {
     private final List<Segment> segments = new ArrayList<>();
 
     /**
-     * A segment file.
+     * One segment file of the raft log.
      *
-     * @param end the index of its last entry; {@code start - 1} if it has none
+     * @param end the index of its last entry, or {@code start - 1} if it is empty
      */
     private record Segment(Path file, long start, long end) {}
 
     private LogFiles() {}
 
     /**
-     * Examines all segments of a directory and cuts off a torn write.
+     * Validates all log segments in a directory, and truncates a torn write.
      *
      * @throws StoredStateException if an entry that may have been acknowledged is damaged
      */
@@ -100,7 +100,9 @@ public final class LogFiles {
                 Objects.requireNonNull(file.getParent()));
     }
 
-    /** The index of the first entry from which on none is missing; one past {@link #last} if there is no entry. */
+    /**
+     * Returns the index from which the log is contiguous up to its end; {@link #last} + 1 if the log has no entries.
+     */
     long first() {
         int i = segments.size() - 1;
         while (i > 0 && segments.get(i - 1).end() + 1 == segments.get(i).start()) {
@@ -109,7 +111,7 @@ public final class LogFiles {
         return i < 0 ? 0 : segments.get(i).start();
     }
 
-    /** The index of the last entry, -1 if there is none. */
+    /** Returns the index of the last log entry, or -1 if there is none. */
     long last() {
         return segments.isEmpty() ? -1 : segments.getLast().end();
     }
@@ -118,12 +120,12 @@ public final class LogFiles {
         return segments.isEmpty();
     }
 
-    /** Whether every entry after the first and up to the second index is here. */
+    /** Returns whether the log contains every entry after {@code afterIndex}, up to and including {@code upToIndex}. */
     boolean covers(long afterIndex, long upToIndex) {
         return upToIndex <= afterIndex || (!isEmpty() && first() <= afterIndex + 1 && upToIndex <= last());
     }
 
-    /** All entries from {@link #first} on. */
+    /** Reads all log entries after the last gap in the log. */
     List<LogEntryProto> entries() throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         for (Segment segment : segments) {
@@ -135,8 +137,8 @@ public final class LogFiles {
     }
 
     /**
-     * Deletes what an interrupted purge left behind a hole: Ratis deletes the newest of the old segments first, and
-     * would not open what then remains.
+     * Deletes the segments before a gap in the log. An interrupted purge leaves such a gap, because Ratis deletes the
+     * newest obsolete segment first, and Ratis cannot open a log with a gap.
      */
     void deleteBeforeHole() throws IOException {
         long first = first();

@@ -19,7 +19,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands as bytes in the replicated log. Binary, big-endian, strings in Java's modified UTF-8 after a two-byte length:
+ * Encodes rule commands as raft log entries. The format is binary and big-endian, with strings in Java's modified UTF-8
+ * after a two-byte length:
  *
  * <pre>
  *   version  byte   3 for 8 and 9, 2 for all others
@@ -35,21 +36,23 @@ import org.jspecify.annotations.Nullable;
  *   9:  as 2: unexempt
  * </pre>
  *
- * Instants are epoch milliseconds; an origin is as {@link StoredBytes} has it. Nothing may follow. Version 1 is read as well: in
- * place of an origin it has the instant of a throttle, and nothing in the others. A command that an older node cannot read must get a
- * new version: that node then stops, rather than going on without it and disagreeing with the others. It would take a group's
- * majority along, so a new version is written only when all members read it: see {@link RaftPeerClient#FORMAT}.
+ * <p>Times are epoch milliseconds, and {@link StoredBytes} defines the origin. Trailing bytes are an error. Version 1
+ * is still readable: instead of an origin, it has a timestamp in throttles and nothing in other commands.
+ *
+ * <p>A command that older nodes cannot read needs a new version, so that such a node stops instead of skipping the
+ * command and diverging. Stopped nodes could cost the group its majority, so a new version is written only when all
+ * members can read it: see {@link RaftPeerClient#FORMAT}.
  */
 public final class RuleCommandCodec {
-    /** The newest version that is read. */
+    /** The highest version of the command format that this freno can read. */
     public static final int VERSION = 3;
 
-    /** Written for all commands but exemptions, so that older members can read them. */
+    /** The format version written for all commands except exemptions, so that older members can read them. */
     public static final int WITHOUT_EXEMPTIONS = 2;
 
     private static final int WITHOUT_ORIGINS = 1;
 
-    /** The longest app, store or host name in a command, in UTF-16 units. */
+    /** The maximum length of an app, store or host name in a command, in UTF-16 units. */
     static final int MAX_NAME = 512;
 
     private static final int THROTTLE = 1;
@@ -66,15 +69,15 @@ public final class RuleCommandCodec {
 
     private RuleCommandCodec() {}
 
-    /** The version that a node must know to read it. */
+    /** Returns the format version that a node must support to read the command. */
     public static int versionOf(RuleCommand command) {
         return command instanceof ExemptApp || command instanceof UnexemptApp ? VERSION : WITHOUT_EXEMPTIONS;
     }
 
     /**
-     * The command as an entry of the log.
+     * Encodes a command as a raft log entry.
      *
-     * @throws IllegalArgumentException if the command could not be applied, for the one who sent it
+     * @throws IllegalArgumentException if a name in the command is invalid; the message is meant for the client
      */
     public static byte[] encode(RuleCommand command) {
         return StoredBytes.write(out -> {
@@ -145,9 +148,9 @@ public final class RuleCommandCodec {
     }
 
     /**
-     * Reads a command.
+     * Decodes a command from a raft log entry.
      *
-     * @throws UnreadableException if these bytes are not exactly one that could be applied
+     * @throws UnreadableException if the bytes are not exactly one valid command
      */
     public static RuleCommand decode(byte[] bytes) throws UnreadableException {
         return StoredBytes.read("a rule command", bytes, 0, bytes.length, RuleCommandCodec::read);
@@ -160,7 +163,7 @@ public final class RuleCommandCodec {
                     + "; this freno knows versions up to " + VERSION + ": run the freno that wrote it");
         }
         int op = in.readUnsignedByte();
-        return switch (op) { // arguments are read from left to right
+        return switch (op) { // The reads below rely on Java evaluating arguments from left to right.
             case THROTTLE -> readThrottle(version, in);
             case UNTHROTTLE -> {
                 String app = app(in.readUTF());
@@ -198,12 +201,15 @@ public final class RuleCommandCodec {
         return version == WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : StoredBytes.readOrigin(in);
     }
 
-    /** Applies a command to the rules as the freno that wrote it does: the first one kept no places for throttles that stop an app wholly. */
+    /**
+     * Applies an encoded command with the rule limits of the freno version that wrote it. Format version 1 reserved no
+     * slots for throttles that block an app completely.
+     */
     public static Rules.Change apply(Rules rules, byte[] command) throws UnreadableException {
         return rules.apply(decode(command), command[0] == WITHOUT_ORIGINS ? 0 : Rules.KEPT_FOR_WHOLE_THROTTLES);
     }
 
-    /** A slash parts app and store in the name of a rule, so an app has none. */
+    /** Validates an app name. It must not contain a slash, which separates app and store in a rule's name. */
     private static String app(String app) {
         if (app.indexOf('/') >= 0) {
             throw new IllegalArgumentException("an app name has no '/'");

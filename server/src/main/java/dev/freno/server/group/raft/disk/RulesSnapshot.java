@@ -23,8 +23,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules as they were when a log entry had been applied. As bytes it is binary, big-endian, with strings in Java's modified
- * UTF-8 after a two-byte length:
+ * A raft snapshot: the rules after the log entry with the given term and index. The format is binary and big-endian,
+ * with strings in Java's modified UTF-8 after a two-byte length:
  *
  * <pre>
  *   magic    8 bytes   FRENORUL
@@ -40,17 +40,17 @@ import org.jspecify.annotations.Nullable;
  *   digest   32 bytes  SHA-256 of everything before it
  * </pre>
  *
- * An origin is as {@link StoredBytes} has it. Older versions are read as well: 2 has no origins, and 1 no announcement either.
- * Rules are written in the order of their names, so equal rules give equal bytes. The first sixteen bytes keep their layout in
- * every version.
+ * <p>{@link StoredBytes} defines the origin. Older versions are still readable: version 2 has no origins, and version 1
+ * also has no announcement. Rules are sorted by name, so equal rules give equal bytes. The first sixteen bytes have the
+ * same layout in every version.
  *
- * @param announced the last announcement of a leader, null where there was none
+ * @param announced the latest leader announcement, or null if there was none
  */
 public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Nullable Announced announced) {
-    /** The newest version that is read. */
+    /** The highest version of the snapshot format that this freno can read. */
     public static final int VERSION = 4;
 
-    /** Older members of a group read it. */
+    /** The snapshot version written when there are no exemptions, so that older members can read it. */
     private static final int WITHOUT_EXEMPTIONS = 3;
 
     private static final int WITHOUT_ORIGINS = 2;
@@ -106,9 +106,9 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
     }
 
     /**
-     * Reads a snapshot.
+     * Decodes a snapshot and verifies its checksums.
      *
-     * @throws UnreadableException if these bytes are not exactly one that is intact and of a version known here
+     * @throws UnreadableException if the bytes are damaged, or have an unsupported version
      */
     public static RulesSnapshot decode(byte[] bytes) throws UnreadableException {
         if (bytes.length < HEADER_LENGTH || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
@@ -137,7 +137,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
     }
 
     private static Rules readRules(int version, DataInputStream in) throws IOException {
-        List<Rule> rules = new ArrayList<>(); // the arguments below are read from left to right
+        List<Rule> rules = new ArrayList<>(); // The reads below rely on Java evaluating arguments from left to right.
         for (int left = in.readInt(); left > 0; left--) {
             String app = in.readUTF();
             Scope scope = Scope.parse(StoredBytes.readOptional(in));

@@ -12,8 +12,8 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * The bytes of one log segment in Ratis' format: a header of eight bytes, then for each entry its length as a varint, the
- * entry, and the CRC32C of both; zeros after the last.
+ * Parses one segment file of the Ratis log. The format is an eight-byte header, then for each entry its length as a
+ * varint, the entry, and the CRC32C of both. Zeros follow the last entry.
  *
  * <p>Immutable.
  */
@@ -22,7 +22,7 @@ final class SegmentBytes {
 
     private static final int MAX_VARINT = 5;
 
-    /** Each entry begins with its term and its index: fields 1 and 2 of the protocol buffer, as varints. */
+    /** The first byte of every log entry: the protobuf tag of field 1, the term. */
     private static final byte TERM_TAG = 0x08;
 
     private final byte[] bytes;
@@ -44,13 +44,13 @@ final class SegmentBytes {
         return bytes.length >= HEADER.length && Arrays.equals(bytes, 0, HEADER.length, HEADER, 0, HEADER.length);
     }
 
-    /** Whether this begins as a segment does, or is one of which nothing but a part of the header was written. */
+    /** Returns whether the segment starts with the Ratis header, or contains only a partly written header. */
     boolean hasHeader() {
         int written = Math.max(0, Arrays.mismatch(bytes, HEADER));
         return hasHeader(bytes) || isZeroFrom(written);
     }
 
-    /** How many intact entries there are from the beginning. */
+    /** Returns the number of intact log entries before the first damage or the end of the segment. */
     int entryCount() {
         return entryCount;
     }
@@ -66,17 +66,17 @@ final class SegmentBytes {
         return entries;
     }
 
-    /** Where the last of these ends. */
+    /** Returns the byte offset at which the segment's leading intact entries end. */
     int intactLength() {
         return intactLength;
     }
 
-    /** Whether nothing but zeros follows the intact entries. */
+    /** Returns whether the segment is undamaged: only zeros follow its intact entries. */
     boolean isClean() {
         return hasHeader(bytes) ? isZeroFrom(intactLength) : hasHeader();
     }
 
-    /** Whether there is an intact entry somewhere after the first damage: then it was no torn write that did it. */
+    /** Returns whether an intact entry follows the first damage, which rules out a torn write as the cause. */
     boolean hasIntactEntryAfterDamage() {
         for (int at = intactLength + 1; at < bytes.length; at++) {
             if (looksLikeEntry(at) && entryEnd(at) > 0) {
@@ -95,13 +95,15 @@ final class SegmentBytes {
         return true;
     }
 
-    /** A cheap look that spares most positions the checksum. */
+    /** Tests cheaply whether a log entry could start at this offset, to avoid computing a checksum at every offset. */
     private boolean looksLikeEntry(int at) {
         int varint = varintLength(at);
         return varint > 0 && at + varint < bytes.length && bytes[at + varint] == TERM_TAG;
     }
 
-    /** Where the entry that begins here ends, -1 if there is no intact one. */
+    /**
+     * Returns the end offset of the log entry that starts at the given offset, or -1 if no intact entry starts there.
+     */
     private int entryEnd(int at) {
         int varint = varintLength(at);
         if (varint < 0 || bytes[at] == 0) {

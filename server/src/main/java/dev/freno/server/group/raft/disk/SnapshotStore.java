@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshot files of one directory, named {@code snapshot.<term>_<index>} as Ratis does. A file is complete and on
- * disk, with its name, before anybody hears of it.
+ * Reads and writes the snapshot files of one directory, named {@code snapshot.<term>_<index>} as in Ratis. A new file
+ * and its directory entry are synced to disk before the write returns.
  *
  * <p>Not thread-safe.
  */
@@ -28,7 +28,7 @@ public record SnapshotStore(Path directory) {
 
     private record Named(Path file, long term, long index) {}
 
-    /** Writes a snapshot so that it survives a crash at any moment, or not at all. */
+    /** Writes a snapshot atomically and durably: after a crash, the file is either complete or absent. */
     public Path write(RulesSnapshot snapshot) throws IOException {
         return DataDirectory.write(directory, name(snapshot), snapshot.encode());
     }
@@ -41,7 +41,9 @@ public record SnapshotStore(Path directory) {
         return "snapshot." + snapshot.term() + "_" + snapshot.index();
     }
 
-    /** The last entry in the newest snapshot, intact or not; with index −1 if there is none. */
+    /**
+     * Returns the term and index in the newest snapshot's file name, even if it is damaged; index −1 if there is none.
+     */
     TermIndex newestEntry() throws IOException {
         return list().stream()
                 .findFirst()
@@ -49,7 +51,9 @@ public record SnapshotStore(Path directory) {
                 .orElse(TermIndex.valueOf(0, -1));
     }
 
-    /** The newest snapshot, which must be intact; for one that Ratis has just installed, which does not force it to disk. */
+    /**
+     * Syncs and reads the newest snapshot, which must be intact. Ratis does not fsync the snapshots that it installs.
+     */
     public RulesSnapshot newest() throws IOException {
         List<Named> newestFirst = list();
         if (newestFirst.isEmpty()) {
@@ -58,15 +62,15 @@ public record SnapshotStore(Path directory) {
         Named newest = newestFirst.getFirst();
         DataDirectory.sync(newest.file());
         DataDirectory.sync(directory);
-        DataDirectory.sync(directory.resolve("..")); // Ratis has renamed the directory
+        DataDirectory.sync(directory.resolve("..")); // Ratis has renamed the directory, so sync its parent too.
         return read(newest);
     }
 
     /**
-     * The newest intact snapshot from which the log leads on without a gap, null where the log is whole without one.
-     * Damaged newer ones are set aside, once it is sure that the log makes up for them.
+     * Returns the newest intact snapshot from which the log continues without a gap, or null if the log is complete
+     * without a snapshot. Newer damaged snapshots are renamed to {@code .corrupt} once the log is known to cover them.
      *
-     * @throws StoredStateException if acknowledged rules would be missing
+     * @throws StoredStateException if acknowledged rules would be lost
      */
     public @Nullable RulesSnapshot restore(LogFiles log) throws IOException {
         List<Named> newestFirst = list();
@@ -84,7 +88,7 @@ public record SnapshotStore(Path directory) {
             }
         }
 
-        // The log has to go on right after the snapshot, and to reach at least as far as the newest one did.
+        // The log must continue right after the intact snapshot, and reach at least the newest snapshot's index.
         long from = found == null ? -1 : found.index();
         long needed = newestFirst.isEmpty() ? -1 : newestFirst.getFirst().index();
         if (!log.covers(from, needed) || (!log.isEmpty() && log.first() > from + 1)) {

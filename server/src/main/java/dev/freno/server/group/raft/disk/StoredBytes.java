@@ -13,8 +13,8 @@ import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts that commands, notes of a leader and snapshots share as bytes. Binary, big-endian, strings in Java's modified UTF-8
- * after a two-byte length:
+ * Encodes the fields that commands, leader notes and snapshots have in common. The format is binary and big-endian,
+ * with strings in Java's modified UTF-8 after a two-byte length:
  *
  * <pre>
  *   optional  present byte (1), [string]
@@ -39,10 +39,10 @@ final class StoredBytes {
     }
 
     /**
-     * Reads the bytes from one position to another.
+     * Decodes a range of a byte array with the given reader.
      *
-     * @param what they are, for people
-     * @throws UnreadableException if they are not exactly what the reader reads
+     * @param what a description of the data, for error messages
+     * @throws UnreadableException if the reader fails, or does not consume exactly that range
      */
     static <T> T read(
             String what, byte[] bytes, int from, int to, CheckedFunction<DataInputStream, T, IOException> reader)
@@ -63,7 +63,10 @@ final class StoredBytes {
         }
     }
 
-    /** Reads which parts follow. A part that is not known here cannot be skipped. */
+    /**
+     * Reads the bit mask of the optional fields that follow. An unknown bit is an error, as its field cannot be
+     * skipped.
+     */
     static int readPresent(DataInputStream in, int known) throws IOException {
         int present = in.readUnsignedByte();
         if ((present & ~known) != 0) {

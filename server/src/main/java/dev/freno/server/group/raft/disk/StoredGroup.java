@@ -14,15 +14,15 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** A group as it lies on disk, read while no raft server has it open. */
+/** Reads a node's raft data directly from its files, while no raft server has them open. */
 public final class StoredGroup {
     private StoredGroup() {}
 
     /**
-     * The rules after the last entry of the log, as the first snapshot of another group. In a group of one, every entry is committed; in
-     * a larger one, the last ones may not be.
+     * Replays the stored log, and returns the resulting rules as a snapshot that can seed a new group. In a single-node
+     * group every entry is committed; in a larger group, the last entries may not be.
      *
-     * @throws StoredStateException if something that may have been acknowledged cannot be read
+     * @throws StoredStateException if an entry that may have been acknowledged is unreadable
      */
     public static RulesSnapshot rules(Path group) throws IOException {
         LogFiles log = LogFiles.examine(group.resolve("current"));
@@ -41,7 +41,7 @@ public final class StoredGroup {
         return new RulesSnapshot(0, index, rules, null);
     }
 
-    /** The members of a group of one, by the newest entry that names them; empty if there is none. */
+    /** Returns the members in the stored log's latest configuration entry, or else the last committed members. */
     public static Set<InstanceKey> members(Path group) throws IOException {
         List<LogEntryProto> entries = LogFiles.examine(group.resolve("current")).entries();
         for (LogEntryProto entry : entries.reversed()) {
@@ -52,25 +52,30 @@ public final class StoredGroup {
         return committedMembers(group);
     }
 
-    /** The members of any group as last committed, from one small file; empty if there is none. The log may have newer ones. */
+    /**
+     * Reads the last committed membership from {@code raft-meta.conf}; empty if that file is missing. The log may
+     * contain a newer membership.
+     */
     public static Set<InstanceKey> committedMembers(Path group) throws IOException {
         Path file = group.resolve("current").resolve("raft-meta.conf");
         return Files.exists(file) ? members(LogEntryProto.parseFrom(Files.readAllBytes(file))) : Set.of();
     }
 
-    /** The index of the newest entry of any group, in the log or in a snapshot; −1 if there is none. */
+    /** Returns the highest entry index in the stored log or snapshots, or −1 if there is none. */
     public static long lastIndex(Path group) throws IOException {
         return Math.max(
                 lastInSnapshot(group).getIndex(),
                 LogFiles.examine(group.resolve("current")).last());
     }
 
-    /** The newest entry of any group that is in a snapshot, and so was committed; with index −1 if there is none. */
+    /**
+     * Returns the term and index of the newest snapshot, whose entries are all committed; index −1 if there is none.
+     */
     public static TermIndex lastInSnapshot(Path group) throws IOException {
         return new SnapshotStore(Files.createDirectories(group.resolve("sm"))).newestEntry();
     }
 
-    /** Whether any group has neither an entry nor a snapshot. Reads no file. */
+    /** Returns whether a group's directory has neither log segments nor snapshots. Only lists file names. */
     public static boolean isEmpty(Path group) throws IOException {
         try (Stream<Path> files = Files.walk(group)) {
             return files.map(file -> file.getFileName().toString())

@@ -6,17 +6,21 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 
-/** What is stored cannot be used, and going on would lose rules. The message is for the operator and says what to do. */
+/**
+ * Thrown when the stored raft data is unusable, and starting anyway would lose rules. The message tells the operator
+ * what to do.
+ */
 public final class StoredStateException extends IOException {
     StoredStateException(String message) {
         super(message);
     }
 
     /**
-     * Acknowledged rules may be missing in a part of a group. What to do depends on who else has them: a member that comes back with an
-     * old copy has promised entries that it lacks, and could elect a leader that lacks them, too.
+     * Creates the exception for raft data that may lack acknowledged rules. The advice depends on the group's size: in
+     * a larger group, a member restored from a backup lacks entries that it acknowledged, and could help elect a leader
+     * that lacks them too.
      *
-     * @param part a directory of that part, in the directory of the group
+     * @param part the affected subdirectory of the group's directory
      */
     public static StoredStateException damaged(String what, Path part) {
         Path group = Objects.requireNonNull(part.toAbsolutePath().getParent());
@@ -36,12 +40,12 @@ public final class StoredStateException extends IOException {
         };
     }
 
-    /** How many there are, 0 if that is not known. */
+    /** Returns the number of members in the stored membership, or 0 if it is unreadable. */
     private static int members(Path group) {
         try {
             Set<InstanceKey> members = StoredGroup.committedMembers(group);
             return members.size();
-        } catch (IOException | RuntimeException e) { // this file may be damaged, too
+        } catch (IOException | RuntimeException e) { // The membership file may be damaged too.
             return 0;
         }
     }

@@ -2,13 +2,13 @@ package dev.freno.server.group.raft.disk;
 
 import java.io.IOException;
 
-/** Bytes that none of our codecs wrote; the message says why. */
+/** Thrown when a raft log entry or snapshot cannot be decoded. */
 public sealed class UnreadableException extends IOException {
     UnreadableException(String message) {
         super(message);
     }
 
-    /** Bytes as another version of freno writes them: not damaged, but not for us. */
+    /** Thrown when data is not damaged, but was written in a format version that this freno does not support. */
     static final class OtherVersion extends UnreadableException {
         OtherVersion(String message) {
             super(message);

@@ -1,11 +1,15 @@
 /**
- * What a node keeps in its data directory. What one version wrote, every later one reads; what cannot be read for sure stops the node, and
- * the message says what to do.
+ * The files in a node's raft data directory, and their formats. Every version of freno reads what earlier versions
+ * wrote. Data that cannot be read reliably stops the node, with a message that tells the operator what to do.
  *
  * <ul>
- *   <li>Formats: {@code RuleCommandCodec} and {@code LeaderNote} for the entries of the log, {@code RulesSnapshot}.
- *   <li>Files: {@code DataDirectory}, {@code SnapshotStore}, and the log of Ratis, which {@code LogFiles} examines before Ratis opens it.
+ *   <li>Formats: {@code RuleCommandCodec} and {@code LeaderNote} for log entries, and {@code RulesSnapshot}.
+ *   <li>Files: {@code DataDirectory}, {@code SnapshotStore}, and the Ratis log, which {@code LogFiles} validates before
+ *       Ratis opens it.
  * </ul>
+ *
+ * <p>For example, a node finds {@code snapshot.3_2000} damaged at its start. If {@code snapshot.3_1000} is intact and
+ * the log still has the entries 1001 to 2000, the node recovers from those. Otherwise it refuses to start.
  */
 @NullMarked
 package dev.freno.server.group.raft.disk;

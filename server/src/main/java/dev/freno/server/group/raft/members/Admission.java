@@ -10,33 +10,34 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides how a node whose storage is empty comes into its group. Such a node may be one of a new group, or one whose
- * disk was lost. The second must not vote: it may have acknowledged entries that it has forgotten, and with its vote a
- * node that never had them could win. As long as it has no part in the group it is no more than a node that is down, so
- * the group loses nothing; hence the order in which it returns:
+ * Decides how a node without raft data enters its group. The node is either part of a new group, or a member that lost
+ * its disk. Such a member must not vote: it may have acknowledged entries that it no longer has, and its vote could
+ * elect a node that never had them. While it stays out, it is equivalent to a node that is down. It therefore rejoins
+ * in three steps:
  *
  * <ol>
- *   <li>It is removed, while it has no part in the group. That takes a majority of the old members without it, so from
- *       then on a majority of them has the removal in its log, and with it everything committed before. None of them votes
- *       for a node whose log lacks the removal, so whatever this node learns and answers from now on, it cannot help such a
- *       node to a majority, also where old entries that it is sent name it as a member.
- *   <li>It joins with an empty list of members. Ratis keeps such a division from voting and standing until a leader
- *       that has its membership in the log asks for that.
- *   <li>It is added; Ratis lets it catch up first.
+ *   <li>The node is removed from the group. That needs a majority of the old members without the node, so a majority
+ *       then has the removal and all earlier commits in its log. None of those members votes for a candidate that lacks
+ *       the removal, so the node cannot help such a candidate win, even if old entries name the node as a member.
+ *   <li>The node starts raft with an empty member list. Ratis then keeps it from voting and from starting elections
+ *       until a leader adds it.
+ *   <li>The node is added again. Ratis lets it catch up before it votes.
  * </ol>
  *
- * A node that has seen every other configured node empty since its own start is one of a new group, whatever they hold
- * by now: there was nothing that it could have forgotten. It begins a little later, so that the others see the same before
- * there is a leader: one that does not would take itself for a node that lost its disk. With a majority of empty nodes and
- * the rest silent for a while a group is begun, too; the silent ones join it later.
+ * <p>A node that has seen every other configured node empty since its own start belongs to a new group, whatever those
+ * nodes hold by now, because there was nothing to lose. It bootstraps after a short delay, so that the other nodes also
+ * see it empty; otherwise they would conclude that they had lost their disks. A group is also bootstrapped if a
+ * majority is empty and the rest stay unreachable for a while; those nodes join later.
  *
  * <p>Not thread-safe.
  */
 final class Admission {
-    /** For how many rounds in a row the silent ones are waited for before a majority of empty nodes begins a group. */
+    /**
+     * How many consecutive polls a majority of empty nodes waits for unreachable nodes before bootstrapping a group.
+     */
     static final int ROUNDS_FOR_SILENT = 40;
 
-    /** For how many rounds a node that has seen all others empty lets them see that, too. */
+    /** How many polls a node delays the bootstrap of a new group, so that the other nodes also see that it is empty. */
     static final int ROUNDS_TO_BE_SEEN = 10;
 
     private final Membership configured;
@@ -45,21 +46,21 @@ final class Admission {
     private int roundsOfMajority;
     private int roundsOfFew;
 
-    /** What to do next. */
+    /** The next action of a node that has no raft data and wants to enter its group. */
     sealed interface Step {
-        /** Takes part with the configured members. */
+        /** Bootstrap a new raft group with the configured members. */
         record Begin(String why) implements Step {}
 
-        /** Has the leader remove this node, which it still counts as a member. */
+        /** Ask the leader to remove this node, which has lost its data but is still listed as a member. */
         record Leave(GroupReport.Leader leader) implements Step {}
 
-        /** Takes part without members, if the leader proves that it is one. */
+        /** Start raft with an empty member list and wait to be added, once a majority has confirmed the leader. */
         record Join(GroupReport.Leader leader) implements Step {}
 
-        /** Asks again later, for it will pass. */
+        /** Poll the group again later; the obstacle is temporary. */
         record Await(String why) implements Step {}
 
-        /** Asks again later, and an operator has to do something. */
+        /** Poll the group again later, and warn that an operator must intervene. */
         record Stuck(String why) implements Step {}
     }
 
@@ -82,7 +83,7 @@ final class Admission {
         return wait(empty, report);
     }
 
-    /** Where all are needed for a majority there is no leader before each has begun. */
+    /** Bootstraps a group whose nodes are all new. No delay is needed if a majority requires every node anyway. */
     private Step beginWithAll(GroupReport report) {
         boolean atOnce =
                 report.hasMember() || configured.majority() == configured.all().size();
@@ -138,7 +139,10 @@ final class Admission {
         return new Step.Await(silent + " to start: they might have the group's data" + reasons(silent, report));
     }
 
-    /** They may have started and yet be out of reach, for a certificate that is not trusted, say. */
+    /**
+     * Lists why each node is unreachable. A running node may be unreachable too, for example over an untrusted
+     * certificate.
+     */
     private static String reasons(List<InstanceKey> silent, GroupReport report) {
         List<String> reasons = new ArrayList<>();
         for (InstanceKey peer : silent) {

@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Brings a node with empty storage into its group, on a thread of its own, however long that takes. Every step may fail
- * and may be repeated; the data directory remembers where a restart has to go on.
+ * Brings a node without raft data into its group, on a background thread that retries indefinitely. Every step can be
+ * repeated safely, and the data directory records where to resume after a restart.
  */
 final class AdmissionLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdmissionLoop.class);
     private static final long PAUSE_MILLIS = 100;
     private static final long LONG_PAUSE_MILLIS = 1000;
 
-    /** After so many rounds a node most likely waits for an operator, and asks less often. */
+    /** The number of polls after which the node polls less often, because it is probably waiting for an operator. */
     private static final int QUICK_ROUNDS = 300;
 
     private static final long CLOSE_MILLIS = 3000;
@@ -72,7 +72,7 @@ final class AdmissionLoop implements AutoCloseable {
                 if (isDone.get()) {
                     return;
                 }
-            } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
+            } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
                 tell(Level.WARN, "still outside of the group, trying again: " + e.getMessage());
                 LOG.debug("a step into the group failed", e);
                 pause = LONG_PAUSE_MILLIS;
@@ -81,7 +81,7 @@ final class AdmissionLoop implements AutoCloseable {
         }
     }
 
-    /** Whether this node takes part in the group, be it as one that waits to be added. */
+    /** Takes the next admission step, and returns whether this node now runs raft, possibly still as a non-voter. */
     private boolean hasEntered() throws IOException {
         Admission.Step step = admission.next(look());
         if (!closed) {
@@ -90,7 +90,9 @@ final class AdmissionLoop implements AutoCloseable {
         return node.takesPart();
     }
 
-    /** Whether the group has added this node, and this node knows. */
+    /**
+     * Returns whether this node has become a voter and has learned so. A returning member asks the leader to add it.
+     */
     private boolean hasJoined() throws IOException {
         GroupReport report = look();
         GroupReport.Leader leader = report.leader();
@@ -127,14 +129,14 @@ final class AdmissionLoop implements AutoCloseable {
     }
 
     /**
-     * Has the leader add this node. A leader that still sends entries to this node, although it has removed it, fails in that, and from
-     * then on in every change of the members: then another node has to lead.
+     * Asks the leader to add this node. A Ratis leader that still replicates to this node after removing it fails this
+     * and all later membership changes, so in that case the leader is asked to transfer leadership.
      */
     private void add(GroupReport.Leader leader) throws IOException {
         Set<InstanceKey> members = leader.view().members();
         try {
             port.change(leader.address(), members, with(members));
-        } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
+        } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             if (String.valueOf(e.getMessage()).contains(IllegalStateException.class.getName())) {
                 LOG.warn(
                         "{} can no longer change the members of the group, so it hands leadership over",
@@ -145,7 +147,10 @@ final class AdmissionLoop implements AutoCloseable {
         }
     }
 
-    /** Asks the others. A leader that counts this node as a member gets its rules first: this node passes checks on to it from then on. */
+    /**
+     * Queries the other nodes. If the leader lists this node as a member, first copies the rules of this node's former
+     * single-node group to the leader, because this node will forward checks there.
+     */
     private GroupReport look() throws IOException {
         GroupReport report = port.look(configured.others());
         GroupReport.Leader leader = report.leader();
@@ -161,7 +166,10 @@ final class AdmissionLoop implements AutoCloseable {
         return with;
     }
 
-    /** In a group that this node has begun with others. Asks nobody before there is a leader, for elections need the time. */
+    /**
+     * Copies the rules of this node's former single-node group to the leader, and returns whether that succeeded. Sends
+     * nothing before there is a leader, so as not to slow down the election.
+     */
     private boolean hasBroughtRules() {
         String leader = node.leader();
         if (leader == null) {
@@ -170,7 +178,7 @@ final class AdmissionLoop implements AutoCloseable {
         try {
             before.bringRules(InstanceKey.parse(leader, Membership.DEFAULT_PORT));
             return true;
-        } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
+        } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             tell(Level.WARN, "its rules are not in the group yet, trying again: " + e.getMessage());
             return false;
         }
@@ -211,7 +219,7 @@ final class AdmissionLoop implements AutoCloseable {
         }
     }
 
-    /** It was the leader when it said so: it is in the same term still, and a majority has heard from it between. */
+    /** Verifies that the reported leader is current: a majority confirms it, and its term and members are unchanged. */
     private static PeerState.Member prove(RaftPeerClient port, GroupReport.Leader leader) throws IOException {
         var _ = port.query(leader.address(), "");
         if (!(port.ask(leader.address()) instanceof PeerState.Member again)
@@ -223,7 +231,10 @@ final class AdmissionLoop implements AutoCloseable {
         return again;
     }
 
-    /** The leader of the others, and what it says since it has proved that it is one; null if none does. */
+    /**
+     * Returns the leader among the other nodes, with its state after a majority has confirmed it; null if there is
+     * none.
+     */
     static GroupReport.@Nullable Leader provenLeader(Membership configured, RaftPeerClient port) {
         GroupReport.Leader leader = port.look(configured.others()).leader();
         if (leader == null) {
@@ -231,15 +242,15 @@ final class AdmissionLoop implements AutoCloseable {
         }
         try {
             return new GroupReport.Leader(leader.address(), prove(port, leader));
-        } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
+        } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("no proof of leadership", e);
             return null;
         }
     }
 
     /**
-     * Where a node ended while it was catching up, and is not a member: begins anew. Left as it is, its copy could name
-     * it as a member, and the leader ends such a node when it stands for election.
+     * Deletes the partial raft data of a node that stopped while catching up and is not a member. That data could name
+     * the node as a member, and the leader shuts down such a node when it starts an election.
      */
     static void dropPartialCopy(Membership configured, DataDirectory directory, RaftPeerClient port)
             throws IOException {

@@ -23,16 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this node answers as leader because an operator forced it to. It does so only while the others are down: the claim ends for
- * good, until a restart, when this node sees a leader or a majority of its group. It asks the others before it begins and each second
- * after that, and it sees who sends it messages. So it hears of an election before another node leads.
+ * Implements {@code ForceLeadership}: this node acts as leader without an election, but only while the rest of the
+ * group is down. The claim ends until the next restart as soon as this node sees a leader or a majority. The node polls
+ * the other members at its start and then every second, and watches their incoming raft messages, so it notices an
+ * election before another node acts as leader.
  *
- * <p>Thread-safe. Only {@link #look} blocks, for two seconds at most.
+ * <p>Thread-safe. Only {@link #look} blocks, for at most two seconds.
  */
 public final class ForcedClaim {
     public static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** For how long a look holds. A process that was frozen for longer looks again before it answers as leader. */
+    /** How long one poll keeps forced leadership valid. A process that was frozen for longer must poll again first. */
     private static final Duration HOLDS = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(ForcedClaim.class);
@@ -43,7 +44,7 @@ public final class ForcedClaim {
     private final Moments moments;
     private final AtomicBoolean isLooking = new AtomicBoolean();
 
-    /** When each other member was last heard, by its name. */
+    /** The monotonic time of the last contact with each other member, by member name. */
     private final Map<String, Long> heard = new ConcurrentHashMap<>();
 
     private volatile boolean isOver;
@@ -58,7 +59,9 @@ public final class ForcedClaim {
         this.moments = moments;
     }
 
-    /** Whether this node was never forced, or has seen its group since. */
+    /**
+     * Returns whether forced leadership no longer applies: it is not configured, or this node has seen its group alive.
+     */
     public boolean isOver() {
         return isOver;
     }
@@ -67,7 +70,7 @@ public final class ForcedClaim {
         return !isOver && hasLooked && moments.now().nanos() - lookedNanos < HOLDS.toNanos();
     }
 
-    /** Looks on another thread, unless the claim is over. */
+    /** Polls the other members on a background thread, unless forced leadership has ended or a poll is running. */
     public void lookSoon() {
         if (!isOver && isLooking.compareAndSet(false, true)) {
             RaftPeerClient.THREADS
@@ -82,7 +85,7 @@ public final class ForcedClaim {
         }
     }
 
-    /** Asks the others whether they live. */
+    /** Polls the other members, and ends forced leadership if a leader or a majority is reachable. */
     public void look() {
         if (isOver) {
             return;
@@ -98,7 +101,7 @@ public final class ForcedClaim {
         hasLooked = true;
     }
 
-    /** By the membership in force, which the configuration may not name; if this node's part in the group is over, by that. */
+    /** Returns the other members of the current raft membership, or of the configuration if raft is not running. */
     private List<InstanceKey> others() {
         Collection<InstanceKey> inForce;
         try {
@@ -110,7 +113,7 @@ public final class ForcedClaim {
                 .stream().filter(member -> !member.equals(configured.self())).toList();
     }
 
-    /** Another node has sent this message to the raft port. */
+    /** Inspects an incoming raft message, and ends forced leadership if it reveals a leader or a live majority. */
     public void received(Object message) {
         if (!isOver) {
             switch (message) {

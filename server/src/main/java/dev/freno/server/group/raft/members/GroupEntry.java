@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node comes into its group when it starts: {@link #enter} has the steps in order.
+ * Starts a node's raft server and brings the node into its group. {@link #enter} contains the steps in order.
  *
- * <p>{@link #enter} is for one thread; {@link #close} may be called by any.
+ * <p>Call {@link #enter} from one thread; any thread may call {@link #close}.
  */
 public final class GroupEntry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEntry.class);
@@ -48,11 +48,11 @@ public final class GroupEntry implements AutoCloseable {
     }
 
     /**
-     * Starts the node's raft server. With stored data, or alone, the node takes part in elections when this returns; else it looks for
-     * its group from then on.
+     * Starts the node's raft server. A node that has raft data, or no peers, takes part in elections when this returns;
+     * any other node searches for its group in the background.
      *
-     * @param onMessage takes each message of another node before it is handled; must return at once
-     * @throws GroupStartException if it cannot listen on its address, or what is stored cannot be used
+     * @param onMessage receives each message from another node before Ratis handles it; must not block
+     * @throws GroupStartException if the node cannot listen on its address, or its stored data is unusable
      */
     public void enter(StateMachine machine, Quorum quorum, Consumer<Object> onMessage) throws GroupStartException {
         RaftNode.keepProcessAlive();
@@ -65,7 +65,7 @@ public final class GroupEntry implements AutoCloseable {
         }
         new OwnAddress(configured.listen(), InetAddress::getByName, Thread::sleep).await();
         try {
-            // The data may be of a node that was alone, or that had not caught up with its group.
+            // The stored data may be from a single-node group, or from an interrupted catch-up.
             GroupOfOne before = new GroupOfOne(configured, directory, port, moments);
             before.adapt();
             AdmissionLoop.dropPartialCopy(configured, directory, port);
@@ -89,8 +89,9 @@ public final class GroupEntry implements AutoCloseable {
     }
 
     /**
-     * An old copy of the data lacks entries that this node has promised to keep. With its vote, a node could lead that lacks them too, and
-     * acknowledged rules would be lost. The other members remember how far this node was, until they are restarted.
+     * Refuses to start from an outdated backup of the data directory. The backup lacks entries that this node has
+     * acknowledged, so its vote could elect a leader that lacks them too, and rules would be lost. The check relies on
+     * the other members, which remember this node's commit index until they restart.
      */
     private void refuseOldCopy() throws IOException {
         if (configured.isSole() || !directory.hasGroup() || directory.isJoining()) {
@@ -108,9 +109,9 @@ public final class GroupEntry implements AutoCloseable {
     }
 
     /**
-     * If a majority lost its data while this node was off, the others may have begun a new group. In that, this node could win an
-     * election with its old log, and replace all rules set since. A leader of this node's own group has every entry that was ever
-     * committed, and is in no earlier term.
+     * Refuses to start with the data of an earlier group. If a majority lost its data while this node was down, the
+     * other nodes may have bootstrapped a new group, where this node's old log could win an election and replace all
+     * newer rules. A leader of the same group would have every committed entry, and at least the same term.
      */
     private void refuseEarlierGroup() throws IOException {
         TermIndex stored = StoredGroup.lastInSnapshot(directory.group());
@@ -128,7 +129,10 @@ public final class GroupEntry implements AutoCloseable {
         }
     }
 
-    /** The stored membership is in force. If it differs from the configured one, that is for the operator to know, and fatal if it leaves this node out. */
+    /**
+     * Compares the stored raft membership, which takes precedence, with the configured one. A difference is logged as a
+     * warning, and is fatal if the stored membership lacks this node or the other members cannot reach it.
+     */
     static void compare(Membership configured, Set<InstanceKey> stored, DataDirectory directory)
             throws GroupStartException {
         boolean isBeingAdded = directory.isJoining() && !stored.contains(configured.self());
@@ -168,7 +172,7 @@ public final class GroupEntry implements AutoCloseable {
                 e);
     }
 
-    /** Ends the search for the group; the raft server goes on. */
+    /** Stops the background search for the group. The raft server keeps running. */
     @Override
     public void close() {
         if (admission != null) {

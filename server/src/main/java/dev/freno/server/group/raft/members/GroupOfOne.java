@@ -26,39 +26,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of a stored group of one when the configuration has another name for this node, or others beside it. A package
- * starts its node before anybody has configured it, so every machine begins with such a group.
+ * Migrates the data of a single-node group when the configuration renames the node or adds peers. This is the usual
+ * path, because the OS package starts a single node before anybody has configured it.
  *
- * <p>It sets that group aside, and its rules come along: what was set aside is kept until they are in the new group.
+ * <p>The old data is set aside, and kept until its rules are in the new group:
  *
  * <ul>
- *   <li>A node that stays alone begins a group under its new name, whose first snapshot has the rules. It is on
- *       disk before the node may lead.
- *   <li>A node that is to have others beside it comes into their group as any empty node does. {@link Admission} alone decides
- *       whether a group may begin, so there are never two. Then {@link #bringRules} gives the rules to the group.
+ *   <li>A node that stays alone starts a group under its new name, with the rules in its first snapshot. The snapshot
+ *       is on disk before the node can become leader.
+ *   <li>A node that gets peers enters their group like any empty node. Only {@link Admission} decides whether to
+ *       bootstrap a group, so there are never two. Then {@link #bringRules} copies the rules to the group.
  * </ul>
  *
- * <p>Not thread-safe. Ended at any point, it goes on from there after a restart.
+ * <p>Not thread-safe. If the process stops at any point, the migration resumes after a restart.
  */
 record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient port, Moments moments) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupOfOne.class);
 
-    /** For so long a group may be electing a leader. */
+    /** The longest wait for a raft group to elect a leader. */
     private static final Duration ELECTION = Duration.ofSeconds(10);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration POLL = Duration.ofMillis(5);
 
-    /** Adapts the stored data to the configuration, before a raft server opens it. */
+    /** Adapts the stored raft data to the configured node name and peers, before the raft server opens it. */
     void adapt() throws IOException {
         if (directory.isRenaming()) {
-            directory.undoRenaming(); // the process ended in the middle of it
+            directory.undoRenaming(); // The previous process stopped while renaming the node.
         }
         if (directory.isJoining()
                 && directory.hasGroup()
                 && StoredGroup.isEmpty(directory.group())
                 && (configured.isSole() || port.look(configured.others()).isBeginning())) {
-            directory.forgetGroup(); // the group that this node waited for is gone, and nothing was promised to it
+            // The group that this node was joining is gone, and this node has acknowledged no entries.
+            directory.forgetGroup();
         }
         if (configured.isSole() && directory.isJoining() && !directory.hasGroup()) {
             directory.noteJoined();
@@ -66,7 +67,7 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
         if (configured.isSole() && isSetAside() && !directory.hasGroup()) {
             directory.takeGroupBack();
         }
-        // Of a group of several, no more is read than one small file.
+        // Check the small membership file first, to avoid reading the log of a multi-node group.
         if (!directory.hasGroup()
                 || directory.isJoining()
                 || StoredGroup.committedMembers(directory.group()).size() != 1) {
@@ -94,7 +95,7 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
         }
     }
 
-    /** Drops the data under the old name when the new group is whole on disk, with its rules and its member. */
+    /** Waits until the renamed node's new group has its rules and membership on disk, then deletes the old data. */
     void endRenaming() throws IOException {
         long deadline = moments.now().nanos() + ELECTION.toNanos();
         while (StoredGroup.committedMembers(directory.group()).isEmpty()) {
@@ -106,7 +107,10 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
         directory.endRenaming();
     }
 
-    /** Whether the configured group works without this node, or is about to begin. Else this node stays alone until others are added. */
+    /**
+     * Returns whether the configured peers already form a group, or are about to bootstrap one. Otherwise this node
+     * keeps its single-node group, and the peers are added to that.
+     */
     private boolean isExpected() {
         GroupReport report = port.look(configured.others());
         if (isElecting(report)) {
@@ -126,15 +130,15 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
         return report.leader() == null && report.members().size() > 1;
     }
 
-    /** Whether there is a group of one whose rules the new group lacks. */
+    /** Returns whether this node has data of a former single-node group, whose rules are not yet in the new group. */
     boolean isSetAside() {
         return directory.hasGroupOfOne();
     }
 
     /**
-     * Gives the rules to the new group. Where that has one in force for the same app and store, or the same host, its own stays.
-     * Exemptions are left out: a member of an older version could not read them, and would stop. Rules that are over come along,
-     * because this node's clock may be wrong.
+     * Copies the rules of the former single-node group to the new group. An active rule of the new group for the same
+     * app and store, or the same host, takes precedence. Exemptions are not copied, because they would stop members
+     * that run an older freno. Expired rules are copied, because this node's clock may be wrong.
      */
     void bringRules(InstanceKey leader) throws IOException {
         List<Rule> own = StoredGroup.rules(directory.groupOfOne()).rules().all().stream()

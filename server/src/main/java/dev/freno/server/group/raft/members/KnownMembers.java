@@ -22,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members of the group, as this node knows them. Each is asked over its raft port where it serves HTTP, which entries it
- * can read, and what it is: every second until it has answered, and again from time to time, because that may change.
+ * Caches information about the raft members. Each member is queried over its raft port for its HTTP address, supported
+ * log format and version: every second until it responds, and then periodically to detect changes.
  *
- * <p>Thread-safe, but for {@link #ask()}, which is for one thread. Nothing here waits.
+ * <p>Thread-safe, except that {@link #ask()} must be called from one thread. Only {@link #othersAlone} blocks.
  */
 public final class KnownMembers {
-    /** In which round all are asked again. */
+    /** Every this many polling rounds, all members are queried again, including those whose details are cached. */
     private static final int AGAIN = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
@@ -41,7 +41,7 @@ public final class KnownMembers {
     private final Moments moments;
     private final Map<InstanceKey, InstanceKey> http = new ConcurrentHashMap<>();
 
-    /** By member, the newest version of entries that it reads; 0 where it does not know the question. */
+    /** The highest log format version that each member can read; 0 if the member is too old to support the query. */
     private final Map<InstanceKey, Integer> formats = new ConcurrentHashMap<>();
 
     private final Map<InstanceKey, PeerAbout> about = new ConcurrentHashMap<>();
@@ -63,7 +63,9 @@ public final class KnownMembers {
         this.moments = moments;
     }
 
-    /** Makes a round, each second; the answers come later. During an election nodes have more urgent things to do. */
+    /**
+     * Starts one round of background queries to the members. Does nothing during an election, so as not to delay it.
+     */
     public void ask() {
         if (node.leader() == null) {
             return;
@@ -74,7 +76,7 @@ public final class KnownMembers {
         formats.keySet().retainAll(members);
         about.keySet().retainAll(members);
         for (InstanceKey member : members) {
-            // A member that runs an older freno may be upgraded at any time.
+            // Keep polling a member that runs an older freno, because it may be upgraded at any time.
             boolean isKnown = http.containsKey(member) && formats.getOrDefault(member, 0) >= RuleCommandCodec.VERSION;
             if (!member.equals(configured.self()) && (all || !isKnown) && asked.add(member)) {
                 RaftPeerClient.THREADS.newThread(() -> ask(member)).start();
@@ -94,7 +96,7 @@ public final class KnownMembers {
             String answer = port.ask(member, RaftPeerClient.ABOUT);
             about.put(member, PeerAbout.read(answer, askedMillis, moments.now().epochMillis()));
             formats.put(member, isUnderstood ? Integer.parseInt(versions.substring(0, versions.indexOf(' '))) : 0);
-        } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
+        } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("{} does not say what it reads", member, e);
         } finally {
             asked.remove(member);
@@ -102,8 +104,9 @@ public final class KnownMembers {
     }
 
     /**
-     * Why exemptions must not be written now, null if they may: a member that cannot read them would stop. What a member has said
-     * counts while it is down; one that is down and has never said anything is not waited for.
+     * Returns why exemptions must not be written to the log now, or null if they may. A member that cannot read
+     * exemptions would stop. A member that is down counts with its last reported format; if it never reported one, it
+     * is ignored.
      */
     public @Nullable String whyNoExemptions() {
         Map<String, Quorum.Progress> followers = quorum.progress();
@@ -120,7 +123,7 @@ public final class KnownMembers {
         return null;
     }
 
-    /** By the membership in force; until this node has one, by the configuration. In the order of their addresses. */
+    /** Returns the sorted members of the current raft membership, or of the configuration until this node has one. */
     private Collection<InstanceKey> members() {
         try {
             Set<InstanceKey> inForce = node.members();
@@ -131,8 +134,8 @@ public final class KnownMembers {
     }
 
     /**
-     * The members of a group that goes on without this node; null if none is known. To this node, it looks as if the group had no leader.
-     * Blocks while the others are asked.
+     * Returns the members of a running group that excludes this node, or null if there is no such group. An excluded
+     * node otherwise only sees that there is no leader. Blocks while querying the other nodes.
      */
     public @Nullable Set<InstanceKey> othersAlone() {
         GroupReport.Leader leader = node.leader() == null ? AdmissionLoop.provenLeader(configured, port) : null;
@@ -143,15 +146,15 @@ public final class KnownMembers {
                 : leader.view().members();
     }
 
-    /** What each other member has said last. */
+    /** Returns the freno version and clock offset that each other member last reported. */
     public Map<InstanceKey, PeerAbout> about() {
         return Map.copyOf(about);
     }
 
     /**
-     * All members, in the order of their addresses.
+     * Returns the status of all members, sorted by address.
      *
-     * @param leader the name of the one that leads, null for none
+     * @param leader the name of the leader, or null if there is none
      */
     public List<Member> list(@Nullable String leader) {
         Map<String, Quorum.Progress> followers = quorum.progress();
@@ -161,7 +164,7 @@ public final class KnownMembers {
                     boolean self = address.equals(configured.self());
                     boolean leads = name.equals(leader);
                     Quorum.Progress follower = followers.get(name);
-                    // Ratis names a leader only while it hears from it.
+                    // The leader is reachable, because Ratis names a leader only while its heartbeats arrive.
                     Boolean heard = (self || leads) ? Boolean.TRUE : null;
                     return new Member(
                             name,

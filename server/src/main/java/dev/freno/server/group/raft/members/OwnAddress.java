@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this node can listen on its own raft address. Where that has a name, it is waited for: a pod's name is published
- * seconds after the pod has started, and may stand for its predecessor's address until then.
+ * Verifies that this node can listen on its raft address. A host name is retried for a while, because a Kubernetes
+ * pod's name is published seconds after its start, and may resolve to the previous pod's address until then.
  */
 record OwnAddress(
         InstanceKey address,
@@ -29,10 +29,10 @@ record OwnAddress(
     private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
 
     /**
-     * Returns as soon as the address can be listened on.
+     * Blocks until this node can listen on its raft address.
      *
-     * @throws GroupStartException if another listens on it; if it is none of this machine's, at once for an address that is
-     *     written out and after {@link #LIMIT} for a name
+     * @throws GroupStartException if the port is in use, or the address does not belong to this machine: immediately
+     *     for an IP address, and after {@link #LIMIT} for a host name
      */
     void await() throws GroupStartException {
         String missing = missing();
@@ -62,7 +62,7 @@ record OwnAddress(
         }
     }
 
-    /** Why the address cannot be used yet, null if it can. */
+    /** Returns the reason why this node cannot listen on its raft address yet, or null if it can. */
     private @Nullable String missing() throws GroupStartException {
         InetAddress resolved;
         try {
@@ -84,7 +84,7 @@ record OwnAddress(
                 taken);
     }
 
-    /** Tries to listen; returns the failure, null for none. */
+    /** Tries to bind a socket to the address, and returns the exception, or null on success. */
     private static @Nullable IOException listen(InetAddress address, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);

@@ -1,6 +1,10 @@
 /**
- * Who is in the group, and how a node comes into it. {@code GroupEntry} has the steps of a start in their order. {@code Admission} decides
- * what a node without data does, and {@code AdmissionLoop} does it.
+ * Raft membership: how a node enters its group. {@code GroupEntry} contains the steps of a node's start.
+ * {@code Admission} decides what a node without raft data does next, and {@code AdmissionLoop} executes the decision.
+ *
+ * <p>For example, node C of the group A, B, C restarts with an empty disk. C must not vote, because it has lost entries
+ * that it acknowledged. So C asks the leader to remove it, starts raft as a non-member, and asks to be added again. C
+ * becomes a voter after it has caught up with the log.
  */
 @NullMarked
 package dev.freno.server.group.raft.members;

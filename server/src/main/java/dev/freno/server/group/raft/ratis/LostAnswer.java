@@ -8,14 +8,14 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Notices that a follower has the whole log, and the leader has not heard so: its answer was lost with a connection. Ratis 3.3.0 then takes
- * the entries for sent, and answers to heartbeats do not say how far a follower has come. Of three nodes of which one was dead, a new leader
- * waited for that answer for ever, and nobody led. So the last entry is sent again.
+ * Works around a Ratis 3.3.0 defect by resending the last log entry when a follower's acknowledgement was lost with a
+ * connection. Ratis treats the entries as sent, and heartbeat replies do not report the follower's position. With one
+ * of three nodes down, a new leader would wait for that acknowledgement forever, and no node would act as leader.
  *
- * <p>For one follower in one term. Thread-safe.
+ * <p>One instance serves one follower in one term. Thread-safe.
  */
 final class LostAnswer {
-    /** Until then the answer may be on its way: Ratis waits for it for as long. */
+    /** How long to wait for a follower's acknowledgement before resending. It equals Ratis' request timeout. */
     static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final Moments moments;
@@ -26,7 +26,7 @@ final class LostAnswer {
         this.moments = moments;
     }
 
-    /** The follower has answered to a message. */
+    /** Handles a follower's AppendEntries reply, and resends the last entry if its acknowledgement is overdue. */
     synchronized void answered(LogAppender appender, AppendEntriesReplyProto answer) {
         FollowerInfo follower = appender.getFollower();
         long next = follower.getNextIndex();

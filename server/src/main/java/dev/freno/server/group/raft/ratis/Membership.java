@@ -14,19 +14,19 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Who is in the group, as configured. A node's name in the group is its raft address.
+ * The configured members of a raft group. A node's name in the group is its raft address.
  *
- * @param all the addresses of all members, this one among them, each once, in the order of addresses
- * @param listen where this node's raft port is open: its address, or only for this machine
+ * @param all the sorted, distinct addresses of all members, including this node
+ * @param listen the address that this node's raft port binds to: its own address, or the loopback address
  */
 public record Membership(InstanceKey self, List<InstanceKey> all, InstanceKey listen) {
-    /** The same on all nodes; several groups never share a raft port. */
+    /** The raft group id. It is a constant, because a raft port never serves more than one group. */
     public static final RaftGroupId GROUP =
             RaftGroupId.valueOf(UUID.nameUUIDFromBytes("freno".getBytes(StandardCharsets.UTF_8)));
 
     public static final int DEFAULT_PORT = 10008;
 
-    /** The port is open where the others expect it. */
+    /** Creates a membership in which this node listens on its own raft address. */
     public Membership(InstanceKey self, List<InstanceKey> all) {
         this(self, all, self);
     }
@@ -54,12 +54,12 @@ public record Membership(InstanceKey self, List<InstanceKey> all, InstanceKey li
         return all.size() == 1;
     }
 
-    /** Whether nobody but this machine reaches the raft port, though its name says otherwise. */
+    /** Returns whether the raft port is bound to loopback only, although the node's name is not a loopback address. */
     public boolean isLocal() {
         return !listen.equals(self);
     }
 
-    /** Where to connect to for a node of that name. */
+    /** Returns the address to connect to for a member: its name, or the listen address if the member is this node. */
     InstanceKey dialled(InstanceKey node) {
         return node.equals(self) ? listen : node;
     }
@@ -68,12 +68,12 @@ public record Membership(InstanceKey self, List<InstanceKey> all, InstanceKey li
         return all.stream().filter(node -> !node.equals(self)).toList();
     }
 
-    /** How many of the configured nodes are more than half. */
+    /** Returns the smallest number of configured nodes that form a majority. */
     public int majority() {
         return all.size() / 2 + 1;
     }
 
-    /** The group without any member, for a node that waits to be added. */
+    /** Returns a raft group without members, with which a node starts while it waits to be added. */
     public static RaftGroup nobody() {
         return RaftGroup.valueOf(GROUP);
     }

@@ -22,28 +22,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Guards the raft port against three defects of Ratis 3.3.0:
+ * A gRPC interceptor on the raft port that works around three defects of Ratis 3.3.0:
  *
  * <ul>
- *   <li>It looks at the term of a leader first and writes its entries then, without a lock over both. This node could vote for
- *       another leader in between, and the old one would count entries that the new one lacks; or what the old one sent could be
- *       written over what the new one was told to be safe. So entries are taken and votes given one after the other.
- *   <li>Of entries that come again it says at once that it keeps them, also while they are being written, or after that has
- *       failed because the disk is full. So such an answer is held back until they are on disk.
- *   <li>It names files and directories of a snapshot as the sender says, and would write anywhere. So other names than those of
- *       snapshots are refused, from members as well.
+ *   <li>Ratis checks a leader's term and appends its entries without holding one lock over both steps. This node could
+ *       vote for a new leader in between; the old leader would then count entries that the new leader lacks, or
+ *       overwrite entries acknowledged to the new leader. So appends and votes are serialized.
+ *   <li>Ratis acknowledges resent entries immediately, even while they are still being written or after the write
+ *       failed on a full disk. So that acknowledgement is withheld until the entries are on disk.
+ *   <li>Ratis uses the sender's file and directory names for a snapshot, which allows path traversal. So all other
+ *       names than those of snapshots are rejected, even from members.
  * </ul>
  */
 final class PeerCalls implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(PeerCalls.class);
 
-    /** These have one message, and are answered when the caller has no more to say. */
+    /** The election RPCs. They are unary, so gRPC runs their handlers when the caller half-closes the call. */
     private static final Set<String> VOTES = Set.of("requestVote", "startLeaderElection");
 
-    /** Part of the name of a directory; a leader sends a random UUID. */
+    /**
+     * The allowed ids of snapshot requests. Ratis uses the id in a directory name; a real leader sends a random UUID.
+     */
     private static final Pattern SNAPSHOT_REQUEST = Pattern.compile("[0-9A-Za-z-]{1,64}");
 
-    /** In the directory of the state machine, as Ratis names them. */
+    /** The allowed paths of snapshot files: Ratis' file names, inside the state machine's directory. */
     private static final Pattern SNAPSHOT_FILE = Pattern.compile("sm/snapshot\\.[0-9]{1,19}_[0-9]{1,19}");
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -52,8 +54,10 @@ final class PeerCalls implements ServerInterceptor {
     private final Consumer<Object> onMessage;
 
     /**
-     * @param onDisk the index of the last entry that is on disk
-     * @param onMessage takes each message of another node before it is handled; must return at once
+     * Creates the interceptor of the raft port.
+     *
+     * @param onDisk supplies the index of the last log entry that is flushed to disk
+     * @param onMessage receives each message from another node before Ratis handles it; must not block
      */
     PeerCalls(LongSupplier onDisk, Consumer<Object> onMessage) {
         this.onDisk = onDisk;
@@ -77,13 +81,14 @@ final class PeerCalls implements ServerInterceptor {
                 if (message instanceof InstallSnapshotRequestProto snapshot && isHarmful(snapshot)) {
                     refused = true;
                     answers.close(Status.INVALID_ARGUMENT.withDescription("no name of a snapshot"), new Metadata());
-                    // A hostile peer may repeat this; limit the log.
+                    // Log only once, because an attacker could repeat the request.
                     if (refusedBefore.compareAndSet(false, true)) {
                         LOG.warn("refused a snapshot whose files would not lie where snapshots do: somebody attacks the"
                                 + " raft port");
                     }
                 } else if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() == 0) {
-                    // Writes nothing, and has to get past: a leader is heard while a snapshot is written.
+                    // Heartbeats write nothing and bypass the lock, so that they still arrive while a snapshot is
+                    // written.
                     super.onMessage(message);
                 } else {
                     inOrder(() -> super.onMessage(message));
@@ -120,7 +125,10 @@ final class PeerCalls implements ServerInterceptor {
                                         .matches()));
     }
 
-    /** Breaks off in place of an answer that is not true yet: the leader then sends the entries again. */
+    /**
+     * Fails an AppendEntries call instead of acknowledging entries that are not on disk yet. The leader then resends
+     * them.
+     */
     private final class TrueAnswers<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private boolean over;
 
@@ -129,7 +137,7 @@ final class PeerCalls implements ServerInterceptor {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // the type of the message stays
+        @SuppressWarnings("unchecked") // The rebuilt reply has the same type as the original.
         public synchronized void sendMessage(A message) {
             if (over) {
                 return;
@@ -142,7 +150,8 @@ final class PeerCalls implements ServerInterceptor {
             if (reply.getResult() == AppendResult.SUCCESS && reply.getMatchIndex() > kept) {
                 close(Status.UNAVAILABLE.withDescription("not on disk yet"), new Metadata());
             } else if (reply.getFollowerCommit() > kept) {
-                // Others remember this, and would take the data for an old copy if the disk is full now.
+                // Cap the commit index at the flushed index. Peers remember this value, and after a failed write they
+                // would mistake this node's data for an outdated backup.
                 super.sendMessage((A) reply.toBuilder().setFollowerCommit(kept).build());
             } else {
                 super.sendMessage(message);

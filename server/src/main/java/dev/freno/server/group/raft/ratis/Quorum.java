@@ -20,47 +20,52 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Since when a majority has followed this node for sure. A voter that accepts a message, in this node's term, had not voted
- * in a later one when that message was made, so whoever is elected then is elected after that instant. Each question has
- * messages sent; an answer counts as of the newest question before its message.
+ * Determines the latest time at which a majority still followed this leader, as the basis of the leader lease. A voter
+ * that accepts a message in this node's term had not voted in a later term when the message was created, so any
+ * successor is elected after that time. Each renewal request triggers heartbeats, and a reply counts for the latest
+ * request that preceded its message.
  *
- * <p>Ratis' own read is no such proof: where nothing was committed since the last one, 3.3.0 answers it without asking
- * anybody.
+ * <p>A Ratis read cannot serve as this proof: if nothing was committed since the previous read, version 3.3.0 answers
+ * without contacting the followers.
  *
  * <p>Thread-safe.
  */
 public final class Quorum {
-    /** How long a majority's word holds, counted from before it was asked for. */
+    /** The duration of the leader lease, counted from before the confirming heartbeats were sent. */
     public static final Duration LEASE = Duration.ofMillis(250);
 
     /**
-     * From its election until a node may claim to lead: a lease, and a tenth for clocks that differ in speed. The majority
-     * that elected it had until then followed the one before it. This needs no rule by which followers hold their votes
-     * back, since Ratis keeps none for a candidate of a later term.
+     * How long a newly elected node waits before acting as leader: one lease, plus 10 % for clock drift. Its voters may
+     * have followed the previous leader until the election. The wait does not rely on followers withholding their
+     * votes, which Ratis does not do for a candidate with a higher term.
      */
     public static final Duration SUCCESSOR_WAITS = LEASE.plus(LEASE.dividedBy(10));
 
-    /** After so long without an answer a follower is unreachable: several times as long as anything that works takes. */
+    /**
+     * The time without a reply after which a follower counts as unreachable: several times the slowest normal reply.
+     */
     public static final Duration SILENCE = Duration.ofSeconds(2);
 
     private final Events events;
     private final Map<RaftPeerId, Follower> followers = new HashMap<>();
     private long askedNanos = LeaderLease.BEFORE_ALL;
 
-    /** Called on threads and under locks of Ratis: must return at once. */
+    /**
+     * Receives new followers and lease confirmations. Called on Ratis threads under Ratis locks, so it must not block.
+     */
     public interface Events {
-        /** This node begins to send to another, which may become a voter, but has not been one under this leader. */
+        /** Called when this leader starts replicating to a node, which may become a voter. */
         void followerJoined();
 
-        /** No other node had been elected at that instant. */
+        /** Called when a majority has confirmed that no other leader had been elected by {@code sinceNanos}. */
         void followed(long sinceNanos);
     }
 
     /**
-     * How a follower gets on.
+     * The replication progress of one raft follower.
      *
-     * @param sinceAnswer how long ago it last answered
-     * @param entriesBehind how many committed entries it has not got yet; null before it has said which it has
+     * @param sinceAnswer the time since the follower's last reply
+     * @param entriesBehind the number of committed entries that the follower lacks; null until it reports its position
      */
     public record Progress(Duration sinceAnswer, @Nullable Long entriesBehind) {
         public boolean answers() {
@@ -68,12 +73,12 @@ public final class Quorum {
         }
     }
 
-    /** One other node during one term. */
+    /** The leader's record of one follower during one raft term. */
     private static final class Follower {
         private final LogAppender appender;
         private final long term;
 
-        /** The questions of the last moments: the number of the first message after each, and its instant. */
+        /** The times of recent lease renewal requests, keyed by the call id of the first message sent after each. */
         private final NavigableMap<Long, Long> questions = new TreeMap<>();
 
         private long followedNanos = LeaderLease.BEFORE_ALL;
@@ -98,7 +103,7 @@ public final class Quorum {
         this.events = events;
     }
 
-    /** Ratis has made a sender of entries to another node. */
+    /** Registers a follower for which Ratis has just created a log appender. */
     void joined(LogAppender appender) {
         long term = appender.getServer().getInfo().getCurrentTerm();
         synchronized (this) {
@@ -109,7 +114,7 @@ public final class Quorum {
         events.followerJoined();
     }
 
-    /** Whether this node sends entries to any other, which follows it or is about to. */
+    /** Returns whether this node replicates its log to any other node, including one that is not yet a voter. */
     public synchronized boolean hasFollowers() {
         return !running().isEmpty();
     }
@@ -119,7 +124,7 @@ public final class Quorum {
         return followers.values();
     }
 
-    /** The followers that answered within that time, the one with most of the log first. */
+    /** Returns the followers that replied within the given time, starting with the one that has the longest log. */
     public synchronized List<RaftPeerId> followers(Duration within) {
         return running().stream()
                 .map(follower -> follower.appender.getFollower())
@@ -129,7 +134,7 @@ public final class Quorum {
                 .toList();
     }
 
-    /** Whether more than half of the members have entries on disk that this node, which leads them, has not. */
+    /** Returns whether more than half of the members have log entries on disk that this leader has not flushed. */
     public synchronized boolean isAheadOfLeader() {
         List<LogAppender> ahead = running().stream()
                 .map(follower -> follower.appender)
@@ -146,14 +151,14 @@ public final class Quorum {
                                 / 2;
     }
 
-    /** How each follower gets on, by its name. */
+    /** Returns the replication progress of each follower, by follower name. */
     public synchronized Map<String, Progress> progress() {
         return running().stream()
                 .collect(Collectors.toMap(
                         follower -> follower.appender.getFollowerId().toString(), Follower::progress));
     }
 
-    /** The followers that have ceased to answer since the last call, or answer again, by name. */
+    /** Returns the followers that became unreachable (false) or reachable (true) since the previous call, by name. */
     public synchronized Map<String, Boolean> changes() {
         Map<String, Boolean> changes = new TreeMap<>();
         for (Follower follower : running()) {
@@ -166,12 +171,12 @@ public final class Quorum {
         return changes;
     }
 
-    /** The next {@link #changes} name all again that do not answer. */
+    /** Resets the reported reachability, so that the next {@link #changes} lists every unreachable follower again. */
     public synchronized void forgetChanges() {
         followers.values().forEach(follower -> follower.silent = false);
     }
 
-    /** Asks all whether they follow. Returns at once. */
+    /** Sends heartbeats to all followers to renew the leader lease. Does not wait for the replies. */
     public void ask(long nowNanos) {
         List<LogAppender> asked;
         synchronized (this) {
@@ -185,13 +190,13 @@ public final class Quorum {
         asked.forEach(LogAppender::triggerHeartbeat);
     }
 
-    /** A node has answered to a message of that sender. */
+    /** Records a follower's AppendEntries reply, and reports up to which time a majority has confirmed this leader. */
     void answered(LogAppender appender, AppendEntriesReplyProto answer) {
         long since;
         synchronized (this) {
             Follower follower = followers.get(appender.getFollowerId());
             if (follower == null || !follower.appender.equals(appender)) {
-                return; // of a term before
+                return; // The reply belongs to an earlier term.
             }
             var question = follower.questions.floorEntry(answer.getServerReply().getCallId());
             if (question == null
@@ -202,7 +207,7 @@ public final class Quorum {
             }
             follower.followedNanos = question.getValue();
 
-            // While the membership changes, a majority of both the old and the new members has to follow.
+            // During a membership change, the lease needs a majority of both the old and the new members.
             RaftConfiguration members = appender.getServer().getRaftConf();
             RaftPeerId self = appender.getServer().getId();
             since = followedSince(members.getCurrentPeers(), self);
@@ -215,7 +220,7 @@ public final class Quorum {
         }
     }
 
-    /** The instant at or after which more than half of these have followed. */
+    /** Returns the latest time at which more than half of the given voters still followed this leader. */
     private long followedSince(Collection<RaftPeer> voters, RaftPeerId self) {
         long[] instants = voters.stream()
                 .mapToLong(voter -> {

@@ -48,17 +48,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One Ratis server with its one group. Before it is started, and until it has found its group, it answers like a follower
- * without a leader.
+ * Wraps this node's Ratis server and its single raft group. Until the server has started and found its group, the node
+ * reports itself as a follower without a leader.
  *
- * <p>Thread-safe; started and closed once.
+ * <p>Thread-safe. It can be started and closed only once.
  */
 public final class RaftNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
-    private static final int HANDSHAKE_SECONDS = 20; // a silent connection takes a place for that long
+    // A client that never completes its handshake occupies a connection for this long.
+    private static final int HANDSHAKE_SECONDS = 20;
     private static final long SNAPSHOT_TIMEOUT_MILLIS = 30_000;
 
-    private static final Duration CLOSE_FILES = Duration.ofSeconds(10); // a write may wait for a slow disk
+    // The wait for Ratis to close its files is long, because a write may be waiting for a slow disk.
+    private static final Duration CLOSE_FILES = Duration.ofSeconds(10);
     private static final Duration CLOSE_CONNECTIONS = Duration.ofMillis(500);
     private static final Duration POLL = Duration.ofMillis(5);
 
@@ -73,7 +75,11 @@ public final class RaftNode implements AutoCloseable {
     private volatile @Nullable RaftServer server;
     private volatile @Nullable DivisionInfo info;
 
-    /** @param parameters what protects the raft port */
+    /**
+     * Creates the raft node without starting its server.
+     *
+     * @param parameters the TLS settings of the raft port
+     */
     public RaftNode(Membership members, Parameters parameters, RaftTuning tuning, Moments moments) {
         this.members = members;
         this.parameters = parameters;
@@ -82,8 +88,8 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Ratis ends the process where it cannot bind its port, and once that code is loaded, on any uncaught exception of any thread.
-     * Whether this process ends is decided by its wiring.
+     * Prevents Ratis from calling {@code System.exit}. By default Ratis exits if it cannot bind its port, and installs
+     * a handler that exits on any uncaught exception in any thread.
      */
     public static void keepProcessAlive() {
         Thread.UncaughtExceptionHandler ours = Thread.getDefaultUncaughtExceptionHandler();
@@ -92,10 +98,10 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Opens what is stored, and takes part in that group.
+     * Opens the raft storage and starts the server, which resumes the stored group if there is one.
      *
-     * @param group to begin where nothing is stored; null for a node that has to find its group first
-     * @param onMessage takes each message of another node before it is handled; must return at once
+     * @param group the members to bootstrap if nothing is stored; null if the node must find its group first
+     * @param onMessage receives each message from another node before Ratis handles it; must not block
      */
     public void start(
             @Nullable RaftGroup group, Path storage, StateMachine machine, Quorum quorum, Consumer<Object> onMessage)
@@ -111,7 +117,7 @@ public final class RaftNode implements AutoCloseable {
     private RaftServer build(
             @Nullable RaftGroup group, Path storage, StateMachine machine, Quorum quorum, Consumer<Object> onMessage)
             throws IOException {
-        // Ratis would close an event loop of its own with two seconds of patience, and start several threads.
+        // Supply one event loop. Ratis' default would start several threads, and take two seconds to shut down.
         EventLoopGroup loop =
                 new NioEventLoopGroup(1, new DefaultThreadFactory("freno-raft-net", true, Thread.NORM_PRIORITY));
         eventLoop = loop;
@@ -148,7 +154,7 @@ public final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** The index of the last entry of the log that is on disk, {@link RaftLog#INVALID_LOG_INDEX} where that cannot be said. */
+    /** Returns the index of the last log entry flushed to disk, or {@link RaftLog#INVALID_LOG_INDEX} if unknown. */
     private long lastOnDisk() {
         try {
             return division().getRaftLog().getFlushIndex();
@@ -158,9 +164,9 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Makes this node's part of the group. Blocks until it is on disk.
+     * Creates the raft group on this node's running server. Blocks until its storage is on disk.
      *
-     * @param group with the members to begin with, or without any where this node is to be added
+     * @param group the initial members; empty if this node waits to be added to an existing group
      */
     public void takePart(RaftGroup group) throws IOException {
         RaftClientReply reply = server().groupManagement(
@@ -171,12 +177,12 @@ public final class RaftNode implements AutoCloseable {
         info = division().getInfo();
     }
 
-    /** Whether there is a part of the group here, with a vote or not. */
+    /** Returns whether this node's server runs the raft group, as a voter or not. */
     public boolean takesPart() {
         return info != null;
     }
 
-    /** Whether this node has a vote, by the membership that is in force here. */
+    /** Returns whether this node is a voter in its current raft membership, with no membership change in progress. */
     public boolean isMember() {
         DivisionInfo known = info;
         if (known == null || known.getLifeCycleState() != LifeCycle.State.RUNNING) {
@@ -186,7 +192,7 @@ public final class RaftNode implements AutoCloseable {
         return membership.getPreviousPeers().isEmpty() && membership.getPeer(members.id()) != null;
     }
 
-    /** All members, by the membership in force; none where this node takes no part. */
+    /** Returns all members of the current raft membership; empty if this node does not run the group yet. */
     public Set<InstanceKey> members() {
         return !takesPart()
                 ? Set.of()
@@ -195,7 +201,7 @@ public final class RaftNode implements AutoCloseable {
                         .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Whether this node alone is a majority, by the membership in force. */
+    /** Returns whether this node is the only member of the current raft membership. */
     public boolean isSole() {
         return members().equals(Set.of(members.self()));
     }
@@ -205,7 +211,7 @@ public final class RaftNode implements AutoCloseable {
         return known == null || known.isAlive();
     }
 
-    /** Whether Ratis takes this node for the leader, with all that was committed before applied. May be out of date. */
+    /** Returns whether Ratis considers this node the leader and has applied all earlier commits. May be out of date. */
     public boolean isLeaderReady() {
         DivisionInfo known = info;
         return known != null && known.isLeaderReady();
@@ -216,14 +222,16 @@ public final class RaftNode implements AutoCloseable {
         return known == null || known.isFollower();
     }
 
-    /** The name of the node that Ratis takes for the leader; null for none, and where this node's part in the group is over. */
+    /**
+     * Returns the name of the leader according to Ratis; null if there is none, or this node's raft server has stopped.
+     */
     public @Nullable String leader() {
         DivisionInfo known = info;
         RaftPeerId leader = known == null || !known.isAlive() ? null : known.getLeaderId();
         return leader == null ? null : leader.toString();
     }
 
-    /** Has other connections made to that node, to where its name leads now. Returns at once; the old ones end later. */
+    /** Replaces the connections to a member in the background, resolving its host name again. */
     public void reconnect(String member) {
         RaftPeerClient.THREADS
                 .newThread(() -> server().getServerRpc()
@@ -231,7 +239,7 @@ public final class RaftNode implements AutoCloseable {
                 .start();
     }
 
-    /** Proposes an entry. Blocks until Ratis has taken it; the reply comes when it is applied. */
+    /** Proposes a raft log entry. Blocks until Ratis accepts it; the future completes when the entry is applied. */
     public CompletableFuture<RaftClientReply> write(byte[] entry) {
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setClientId(client)
@@ -249,9 +257,10 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Asks another node to stand for election at once. If a note of release is in the log, the claim to lead must have ended before.
+     * Asks another node to start an election immediately. If the log contains a release note, this node's lease must
+     * already have ended.
      *
-     * @param limit after which this node takes it for failed, and goes on as Ratis' leader
+     * @param limit the timeout after which the transfer fails, and this node remains the Ratis leader
      */
     public CompletableFuture<RaftClientReply> transfer(RaftPeerId target, Duration limit) {
         try {
@@ -262,23 +271,22 @@ public final class RaftNode implements AutoCloseable {
         }
     }
 
-    /** Asks for a snapshot if there is any entry that the newest one lacks. */
+    /** Requests a snapshot if the log has any entry after the latest snapshot. */
     public void takeSnapshot() {
         var _ = server().snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                 client, members.id(), Membership.GROUP, calls.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS, 1));
     }
 
-    /** Stops the server and waits until its files are closed, and for a moment until its connections are. */
+    /** Stops the raft server. Waits until its files are closed, and briefly for its connections to close. */
     @Override
     public void close() {
         EventLoopGroup loop = eventLoop;
         if (loop == null) {
             return;
         }
-        // Ratis closes its files first, and then waits three seconds for each node that does not answer. Nobody else
-        // has to.
+        // Close in the background: after closing its files, Ratis waits three seconds for each unreachable node.
         Thread end = Thread.ofPlatform().name("freno-raft-end").daemon().start(() -> end(loop));
-        // Where the server died it closes its files itself, on a thread that nothing lets us join.
+        // Poll, because a failed server closes its files on a thread that cannot be joined.
         Duration left = CLOSE_FILES;
         while (!isClosed() && left.isPositive()) {
             LockSupport.parkNanos(POLL.toNanos());
@@ -288,7 +296,7 @@ public final class RaftNode implements AutoCloseable {
             LOG.warn("the files of the raft server are not closed after {} s", CLOSE_FILES.toSeconds());
         }
         try {
-            // A server that failed to start does not say whether its files are closed, so all of it is waited for.
+            // A server that failed to start does not report closed files, so wait for its whole shutdown.
             if (!end.join(started ? CLOSE_CONNECTIONS : CLOSE_FILES)) {
                 LOG.debug("some connections of the raft server end later");
             }

@@ -48,38 +48,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Talks to the raft ports of other nodes. Each call makes a connection of its own, because one that has failed is let
- * rest by gRPC for up to two minutes, and has a deadline; nothing is tried twice.
+ * A client for the raft ports of other nodes. Each call has a timeout, is never retried, and opens a new connection,
+ * because gRPC backs off for up to two minutes on a connection that has failed.
  *
  * <p>Thread-safe. All calls block.
  */
 public final class RaftPeerClient {
     private static final Logger LOG = LoggerFactory.getLogger(RaftPeerClient.class);
 
-    /** The question where a node serves HTTP; the answer is empty where it cannot say. */
+    /** The query for a node's HTTP address. The reply is empty if the node has none to announce. */
     public static final String HTTP = "http";
 
     /**
-     * The question which formats a node can read. The answer has the newest version of entries and the newest one of snapshots. A
-     * leader asks all members before it writes a newer one: an older node stops at it.
+     * The query for the highest log entry and snapshot versions that a node can read. The leader checks all members
+     * before it writes a newer format, because an older node would stop on reading it.
      */
     public static final String FORMAT = "format";
 
-    /** The question for the version, the clock, and whether leadership is forced: see {@link PeerAbout}. */
+    /** The query for a node's freno version, clock and forced leadership: see {@link PeerAbout}. */
     public static final String ABOUT = "about";
 
-    /** The question for the rules; the answer is a snapshot of them. */
+    /** The query for a node's rules. The reply is an encoded snapshot. */
     public static final String RULES = "rules";
 
     /**
-     * By {@code transfer} or {@code transfer host:port} an operator has the leader give leadership away. Asked for in Ratis' own
-     * way, that would not end this node's claim to lead before.
+     * The request {@code transfer} or {@code transfer host:port}, which makes the leader hand over leadership. Ratis'
+     * own transfer request is not used, because it would not end the leader's lease first.
      */
     public static final String TRANSFER = "transfer";
 
     /**
-     * Not virtual ones. Loading gRPC's classes pins their carriers, and the thread that holds the class's lock may wait for a carrier:
-     * all virtual threads of the process would stop.
+     * Creates platform threads for calls to raft ports. Virtual threads could deadlock the process: loading gRPC's
+     * classes pins their carriers, while the thread that holds the class lock waits for a carrier.
      */
     public static final ThreadFactory THREADS =
             Thread.ofPlatform().daemon().name("freno-raft-port-", 0).factory();
@@ -88,22 +88,29 @@ public final class RaftPeerClient {
     private static final Duration ASK = Duration.ofSeconds(1);
     private static final Duration QUERY = Duration.ofSeconds(5);
 
-    /** For a tool, which would tell a group that it is gone because the tool's own start was slow. */
+    /** The longer query timeout for command-line tools, whose slow JVM start must not make a node look unreachable. */
     private static final Duration ASK_PATIENTLY = Duration.ofSeconds(4);
 
-    /** The longest reason, which tools print in a table. */
+    /** The maximum length of a failure reason, which {@code freno group status} prints in a table. */
     private static final int MAX_REASON = 200;
 
     private static final int MAX_CAUSES = 20;
 
-    /** A node that is added catches up before the answer comes; Ratis gives up on one that makes no progress for 3 s. */
+    /**
+     * The timeout of a membership change, which includes the new node's catch-up. Ratis gives up earlier on a node that
+     * makes no progress for 3 s.
+     */
     private static final Duration CHANGE = Duration.ofSeconds(60);
 
     private final Membership configured;
     private final Parameters security;
     private final Duration ask;
 
-    /** @param security what the connections need where the raft ports are protected, else empty */
+    /**
+     * Creates a client with the default query timeout.
+     *
+     * @param security the TLS settings of the raft ports; empty if they are unprotected
+     */
     public RaftPeerClient(Membership configured, Parameters security) {
         this(configured, security, ASK);
     }
@@ -115,12 +122,12 @@ public final class RaftPeerClient {
         this.ask = ask;
     }
 
-    /** One that waits longer for answers, for a process that has just started. */
+    /** Creates a client with a longer query timeout, for a process that has just started. */
     public static RaftPeerClient patient(Membership configured, Parameters security) {
         return new RaftPeerClient(configured, security, ASK_PATIENTLY);
     }
 
-    /** Asks these nodes, and then the members and leaders that they name. */
+    /** Queries the raft state of the given nodes, and then of any further members and leaders that they report. */
     public GroupReport look(Collection<InstanceKey> first) {
         Map<InstanceKey, PeerState> nodes = askAll(first, this::ask);
         Set<InstanceKey> named = new TreeSet<>();
@@ -137,7 +144,7 @@ public final class RaftPeerClient {
         return new GroupReport(List.copyOf(first), nodes, null);
     }
 
-    /** Asks all at once; takes half a second more than an answer may take. */
+    /** Queries all nodes in parallel. Takes at most the query timeout, plus half a second for connecting. */
     private static <T> Map<InstanceKey, T> askAll(
             Collection<InstanceKey> addresses, Function<InstanceKey, T> question) {
         try (ExecutorService threads = Executors.newThreadPerTaskExecutor(THREADS)) {
@@ -151,8 +158,8 @@ public final class RaftPeerClient {
     }
 
     /**
-     * The newest entry that this node had on its disk, committed, by what any of the others remembers of it; −1 if none does. They forget
-     * it when they are restarted.
+     * Returns the highest commit index that any other member remembers for this node, or −1 if none does. Members lose
+     * this information when they restart.
      */
     public long committedBefore(Collection<InstanceKey> others) {
         return askAll(others, this::rememberedCommit).values().stream()
@@ -167,7 +174,8 @@ public final class RaftPeerClient {
             ByteString self = configured.id().toByteString();
             return call(
                     other,
-                    ASK_PATIENTLY, // an old copy that takes part for want of an answer can lose rules
+                    // Wait long: after a timeout, an outdated backup would go undetected and could lose rules.
+                    ASK_PATIENTLY,
                     client ->
                             client
                                     .getGroupManagementApi(Membership.id(other))
@@ -178,7 +186,7 @@ public final class RaftPeerClient {
                                     .mapToLong(CommitInfoProto::getCommitIndex)
                                     .max()
                                     .orElse(-1));
-        } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
+        } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("{} remembers nothing of this node", other, e);
             return -1;
         }
@@ -190,12 +198,12 @@ public final class RaftPeerClient {
             connect(address);
             deadline = ask;
             return call(address, ask, client -> view(client, address));
-        } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
+        } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             return new PeerState.Unreachable(reason(e, deadline));
         }
     }
 
-    /** Cheaper than a client, and most of the time in which a node is waited for it does not listen. */
+    /** Tests whether the raft port accepts TCP connections, which is much cheaper than creating a Ratis client. */
     private void connect(InstanceKey address) throws IOException {
         try (Socket socket = new Socket()) {
             InetSocketAddress port =
@@ -205,8 +213,8 @@ public final class RaftPeerClient {
     }
 
     /**
-     * The failure in one short line, with its root cause, such as a certificate that is not trusted. gRPC writes pages about a
-     * deadline, or about a port that is not raft's.
+     * Summarizes a failed call in one short line with its root cause, such as an untrusted certificate. gRPC's own
+     * messages about a timeout or a wrong port run to pages.
      */
     static String reason(Exception e, Duration deadline) {
         String message = line(e);
@@ -268,11 +276,11 @@ public final class RaftPeerClient {
     }
 
     /**
-     * Changes the membership from one to another. Returns when a majority of both has agreed; a node that is added has
-     * caught up then.
+     * Changes the raft membership by compare-and-set. Returns when majorities of both the old and the new members have
+     * committed the change; an added node has caught up by then.
      *
-     * @throws IOException if this is not the leader, the membership is another one by now, or no majority agreed in time.
-     *     The change may be made all the same
+     * @throws IOException if the node is not the leader, the membership is no longer {@code from}, or the change timed
+     *     out. The change may still take effect
      */
     public void change(InstanceKey leader, Collection<InstanceKey> from, Collection<InstanceKey> to)
             throws IOException {
@@ -284,7 +292,7 @@ public final class RaftPeerClient {
         var _ = call(leader, CHANGE, client -> content(client.admin().setConfiguration(change)));
     }
 
-    /** Has the group apply entries, one after the other. Where that fails, some may be applied. */
+    /** Sends log entries to the leader one at a time. After a failure, some of the entries may have been applied. */
     public void submit(InstanceKey leader, List<byte[]> entries) throws IOException {
         call(leader, CHANGE, client -> {
             for (byte[] entry : entries) {
@@ -298,13 +306,13 @@ public final class RaftPeerClient {
         });
     }
 
-    /** Sends a message to the state machine of a node; a majority has to confirm that it is not out of date. */
+    /** Sends a linearizable query to a node's state machine: a majority must confirm that the reply is current. */
     public ByteString query(InstanceKey node, String message) throws IOException {
         Message question = Message.valueOf(message);
         return call(node, QUERY, client -> content(client.io().sendReadOnly(question, Membership.id(node))));
     }
 
-    /** Asks a node for what it knows by itself, whether or not it leads. */
+    /** Queries a node's local state, without involving the leader or a majority. */
     public String ask(InstanceKey node, String message) throws IOException {
         connect(node);
         Message question = Message.valueOf(message);
@@ -312,25 +320,25 @@ public final class RaftPeerClient {
                 .toStringUtf8();
     }
 
-    /** What these nodes say of themselves. Without their clocks, which are compared by the nodes. */
+    /** Queries the freno version and forced leadership of the given nodes. Clock offsets are left unknown. */
     public Map<InstanceKey, PeerAbout> aboutAll(Collection<InstanceKey> nodes) {
         return askAll(nodes, node -> {
             try {
                 PeerAbout told = PeerAbout.read(ask(node, ABOUT), 0, 0);
                 return new PeerAbout(told.version(), null, told.forced());
-            } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
+            } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
                 LOG.debug("{} does not say what it is", node, e);
                 return PeerAbout.UNKNOWN;
             }
         });
     }
 
-    /** Where a node serves HTTP, null where it does not say. */
+    /** Queries a node's HTTP address. Returns null if the node is unreachable or reports none. */
     public @Nullable InstanceKey http(InstanceKey node) {
         try {
             String answer = ask(node, HTTP);
             return answer.isEmpty() ? null : InstanceKey.parse(answer, node.port());
-        } catch (IOException | RuntimeException e) { // a failing call of gRPC ends with an unchecked one
+        } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("{} does not say where it serves HTTP", node, e);
             return null;
         }
@@ -362,7 +370,7 @@ public final class RaftPeerClient {
         try {
             return call.apply(client);
         } finally {
-            // It waits for three seconds where the other side does not answer.
+            // Close in the background, because closing a Ratis client waits three seconds for an unreachable node.
             THREADS.newThread(() -> IOUtils.cleanup(LOG, client)).start();
         }
     }

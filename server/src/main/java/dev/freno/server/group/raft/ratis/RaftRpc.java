@@ -15,22 +15,25 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Ratis' transport by gRPC. All servers and clients with the same parameters share one factory: a TLS context takes long to
- * make, and remembers sessions, which shortens the next handshake. Ratis creates this class by its name.
+ * The gRPC transport of Ratis, with one shared factory for all servers and clients that have the same parameters.
+ * Sharing pays because a TLS context is slow to create, and caches sessions for faster handshakes. Ratis instantiates
+ * this class by reflection.
  */
 final class RaftRpc implements RpcType {
     private static final String FACTORY = "freno.factory";
 
     RaftRpc() {}
 
-    /** Prepares these parameters for clients. */
+    /** Adds a shared gRPC factory for clients to the Ratis parameters, unless they already have one. */
     static void prepare(Parameters parameters) {
         if (parameters.get(FACTORY, GrpcFactory.class) == null) {
             parameters.put(FACTORY, new GrpcFactory(parameters), GrpcFactory.class);
         }
     }
 
-    /** Prepares these parameters for a server whose followers' answers that quorum hears. All else has to be in them. */
+    /**
+     * Adds the server's gRPC factory, which reports followers' replies to the quorum. Set all other parameters first.
+     */
     static void prepare(Parameters parameters, Quorum quorum, Moments moments) {
         parameters.put(FACTORY, new ServerFactory(parameters, quorum, moments), GrpcFactory.class);
     }
@@ -62,7 +65,10 @@ final class RaftRpc implements RpcType {
             return appender;
         }
 
-        /** Passes all calls on to the leader, and answers of one follower to the quorum as well. */
+        /**
+         * Wraps Ratis' leader state in a proxy that also reports a follower's replies to the quorum and
+         * {@link LostAnswer}.
+         */
         private LeaderState heard(LeaderState leader) {
             LostAnswer lost = new LostAnswer(moments);
             Class<?>[] type = {LeaderState.class};

@@ -3,16 +3,16 @@ package dev.freno.server.group.raft.ratis;
 import java.time.Duration;
 
 /**
- * The group's own bounds and intervals.
+ * The limits and intervals of a raft group.
  *
- * @param tick the interval of housekeeping, and of renewals of the lease
- * @param commandTimeout after which the outcome of a command is unknown
- * @param maxInFlight the most commands without an outcome; more are refused
- * @param dropExpiredEvery how often expired rules are looked for
- * @param snapshotEvery how often a quiet group is asked whether it has commands that no snapshot holds
- * @param snapshotThreshold the number of log entries after which a snapshot is taken at once
- * @param heartbeatEvery the longest a group of several stays without a log entry
- * @param electionTimeout the shortest time without a leader after which a follower of several may stand for election
+ * @param tick the interval of housekeeping and of lease renewals
+ * @param commandTimeout the time after which a command's outcome is reported as unknown
+ * @param maxInFlight the maximum number of commands without an outcome; further commands are rejected
+ * @param dropExpiredEvery the interval of checks for expired rules
+ * @param snapshotEvery the interval at which a snapshot is taken, if there are new commands
+ * @param snapshotThreshold the number of log entries that triggers a snapshot immediately
+ * @param heartbeatEvery the longest time that a multi-node group goes without a new log entry
+ * @param electionTimeout the minimum time without a leader before a follower may start an election
  */
 public record RaftTuning(
         Duration tick,

@@ -27,26 +27,28 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * How Ratis is set up. Its defaults suit neither a small state nor two cores, and some of them are traps; each line that
- * is not a size says why.
+ * Builds the Ratis configuration. The defaults of Ratis suit neither a small state nor a two-core machine, and some are
+ * unsafe; comments give the reasons for the less obvious settings.
  */
 public final class RatisSettings {
     private RatisSettings() {}
 
     /**
-     * How bytes travel between the nodes of a group, and between an operator's client and them: by TLS with own certificates
-     * where there are some, else by TLS with the group's secret, else in the clear. New for each, so that more can be put in.
+     * Returns the transport security for raft connections of nodes and admin clients: TLS with the configured
+     * certificates, otherwise TLS based on the group secret, otherwise plain text. Each call returns a new object,
+     * which the caller may extend.
      *
-     * @throws GroupStartException if a certificate or key cannot be read or used, naming the file
+     * @throws GroupStartException if a certificate or key is unusable; the message names the file
      */
     public static Parameters parameters(GroupSettings.Raft settings) throws GroupStartException {
         Parameters parameters = new Parameters();
         GrpcTlsConfig.Builder tls = GrpcTlsConfig.newBuilder();
-        tls.setSslProvider(SslProvider.JDK); // a native library for a few messages a second
+        tls.setSslProvider(SslProvider.JDK); // A few messages per second do not justify native OpenSSL.
         GroupSettings.RaftTls files = settings.tls();
         if (files != null) {
             try {
-                var _ = PemFiles.keys(files.certificate(), files.key()); // says at once what is wrong with them
+                // Load the files now, so that a bad certificate or key fails the start.
+                var _ = PemFiles.keys(files.certificate(), files.key());
                 tls.setKeyManager(new NodeTls.NodeKey(files.certificate(), files.key()));
                 tls.setTrustManager(new FileTrust(files.ca()));
                 tls.setMutualTls(files.mutual());
@@ -58,7 +60,7 @@ public final class RatisSettings {
             tls.setKeyManager(NodeCertificate.create(Membership.of(settings).name(), settings.secrets()));
             tls.setTrustManager(new GroupTrust(settings.secrets()));
             tls.setMutualTls(true);
-            tls.setProtocols("TLSv1.3"); // older ones show certificates, and with them the names of the nodes
+            tls.setProtocols("TLSv1.3"); // Older TLS versions send certificates, and so the node names, unencrypted.
             GrpcConfigKeys.TLS.setConf(parameters, tls.build());
         }
         return parameters;
@@ -73,18 +75,19 @@ public final class RatisSettings {
                         ? ""
                         : members.listen().host());
         GrpcConfigKeys.Server.setPort(properties, members.listen().port());
-        GrpcConfigKeys.setUseEpoll(properties, false); // a native library for a few messages a second
+        GrpcConfigKeys.setUseEpoll(properties, false); // A few messages per second do not justify native epoll.
         RaftServerConfigKeys.ThreadPool.setProxySize(properties, 1);
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1);
-        RaftServerConfigKeys.ThreadPool.setClientSize(properties, 2); // a read must get past a command that waits
+        // Two threads, so that a blocked command does not block reads.
+        RaftServerConfigKeys.ThreadPool.setClientSize(properties, 2);
         elections(properties, members.isSole(), tuning.electionTimeout());
         log(properties, storage, tuning);
         return properties;
     }
 
     /**
-     * Whether this machine gives the node's name a loopback address, as Debian does in {@code /etc/hosts}, while others are elsewhere. They could not reach a port
-     * that is open there only: it has to be open at all addresses.
+     * Returns whether this node's host name resolves to a loopback address, as in Debian's {@code /etc/hosts}, while
+     * its peers may be on other machines. The raft port must then listen on all addresses to be reachable.
      */
     static boolean isNamedAsLocal(Membership members, Predicate<InstanceKey> isLoopback) {
         return isLoopback.test(members.listen())
@@ -103,22 +106,22 @@ public final class RatisSettings {
     private static void elections(RaftProperties properties, boolean sole, Duration timeout) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(timeout));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(timeout.multipliedBy(2)));
-        // Nobody else could step in for a node that is its own majority, so waiting does not help.
+        // A single node has no competing candidates, so it holds its first election almost immediately.
         Duration first = Duration.ofMillis(sole ? 5 : 100);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, time(first));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, time(first.multipliedBy(3)));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, time(Duration.ofSeconds(1)));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        // The default of 10 s keeps an ex-leader from standing for that long. Nor does it help a node that is alone to
-        // step down; but it may get followers while it runs, and then loses majorities like any other.
+        // The default of 10 s keeps a former leader out of elections for that long. A single node gains nothing by
+        // stepping down, but still needs a finite value, because it may get followers while it runs.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, time(Duration.ofSeconds(sole ? 30 : 1)));
-        // By default a pause of the JVM by a minute closes the server and leaves the process alive.
+        // By default, a JVM pause of one minute closes the raft server but leaves the process running.
         RaftServerConfigKeys.setCloseThreshold(properties, time(Duration.ofDays(3650)));
-        // Reads are an operator's requests, and only for the leader.
+        // Linearizable reads serve only administrative requests, which must reach the current leader.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
-        // Commands are never sent twice under one number.
+        // Keep the retry cache short, because freno never resends a command with the same call id.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(Duration.ofSeconds(5)));
     }
 
@@ -129,22 +132,22 @@ public final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, threshold);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, Math.max(1, threshold / 10));
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
-        // By default one dead peer pins the log for ever.
+        // Purge the log even if a follower lags. By default, one dead follower prevents purging forever.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, threshold);
-        // The older snapshot is of use if the newer one is damaged, so the log has to reach back to it. More entries
-        // than the threshold lie between the two, because of commands in flight.
+        // Keep the log back to the previous snapshot, which is the fallback if the newest one is damaged. Commands in
+        // flight can put more entries than the threshold between two snapshots.
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 3L * threshold);
-        // With it, a follower that gets entries again, and more after them, while it still writes the first ones, says
-        // that it has all, and keeps the first ones only. What was acknowledged for that would be lost with its leader.
+        // With this option on, a follower that gets resent and new entries while still writing the first batch
+        // acknowledges all of them but stores only the first batch. The rest would be lost with the leader.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-        // An entry of Ratis' own after each commit would double what is written and synced.
+        // Ratis' metadata entry after each commit would double the writes and fsyncs.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("256KB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("64KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("128KB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("64KB"));
-        // By default a node that was away for long is tried once in five seconds, and is as late when it is back.
+        // Retry every 100 ms. By default, a node that was down for long is retried only every five seconds.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms," + Integer.MAX_VALUE);
     }
 

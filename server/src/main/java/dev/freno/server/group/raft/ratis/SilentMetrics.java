@@ -14,10 +14,10 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Metrics of Ratis that measure nothing. Its own implementation brings a second metrics library, hundreds of meters and
- * management beans nobody reads, and takes a noticeable part of a node's start.
+ * A no-op implementation of Ratis' metrics. The default one needs a second metrics library, creates hundreds of unused
+ * meters and JMX beans, and noticeably slows a node's start.
  *
- * <p>Public because Ratis loads it as a service. Thread-safe.
+ * <p>Public because Ratis loads it with {@code ServiceLoader}. Thread-safe.
  */
 public final class SilentMetrics extends MetricRegistries {
     private record Silent(MetricRegistryInfo getMetricRegistryInfo) implements RatisMetricRegistry, LongCounter {

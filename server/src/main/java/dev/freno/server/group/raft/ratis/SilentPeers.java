@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Connects again to nodes that do not answer. On connections to a machine that has vanished, TCP tries less and less often, and neither
- * Ratis nor gRPC gives them up. The machine may also come back under another address.
+ * Reconnects to raft members that do not respond. TCP retransmits less and less often to a machine that has vanished,
+ * and neither Ratis nor gRPC closes such connections. The machine may also return with a new IP address.
  *
  * <p>Not thread-safe.
  */
@@ -26,7 +26,7 @@ public final class SilentPeers {
         this.quorum = quorum;
     }
 
-    /** Connects again to those that were silent at the last look, too. */
+    /** Reconnects to the members that were unresponsive at both this check and the previous one. */
     public void reconnect() {
         if (!node.takesPart() || !node.isAlive()) {
             return;
@@ -35,7 +35,7 @@ public final class SilentPeers {
         silent = new HashSet<>();
         boolean leads = node.isLeaderReady();
         if (!leads && node.leader() != null) {
-            return; // only the leader needs the others
+            return; // A follower that has a leader needs no other connections.
         }
         Map<String, Quorum.Progress> followers = quorum.progress();
         for (InstanceKey member : node.members()) {

@@ -21,7 +21,7 @@ public final class FileTrust extends X509ExtendedTrustManager {
     private final Path authorities;
     private volatile X509ExtendedTrustManager newest;
     /** The last logged error about the CA file, so that the same error is not logged at every handshake. */
-    private volatile String problem = "";
+    private volatile String lastLoggedError = "";
 
     /**
      * Loads the certificate authorities from a PEM file.
@@ -33,13 +33,13 @@ public final class FileTrust extends X509ExtendedTrustManager {
         newest = PemFiles.trust(authorities);
     }
 
-    private X509ExtendedTrustManager read() {
+    private X509ExtendedTrustManager reloadAuthorities() {
         try {
             newest = PemFiles.trust(authorities);
         } catch (PemException unusable) {
             String why = String.valueOf(unusable.getMessage());
-            if (!why.equals(problem)) {
-                problem = why;
+            if (!why.equals(lastLoggedError)) {
+                lastLoggedError = why;
                 LOG.warn("{}: the authorities from before count until that is put right", why);
             }
         }
@@ -48,32 +48,32 @@ public final class FileTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        read().checkClientTrusted(chain, type, engine);
+        reloadAuthorities().checkClientTrusted(chain, type, engine);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        read().checkServerTrusted(chain, type, engine);
+        reloadAuthorities().checkServerTrusted(chain, type, engine);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        read().checkClientTrusted(chain, type, socket);
+        reloadAuthorities().checkClientTrusted(chain, type, socket);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        read().checkServerTrusted(chain, type, socket);
+        reloadAuthorities().checkServerTrusted(chain, type, socket);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        read().checkClientTrusted(chain, type);
+        reloadAuthorities().checkClientTrusted(chain, type);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        read().checkServerTrusted(chain, type);
+        reloadAuthorities().checkServerTrusted(chain, type);
     }
 
     @Override

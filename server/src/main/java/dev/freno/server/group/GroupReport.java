@@ -42,7 +42,7 @@ public record GroupReport(
     /** A node that reports itself as the raft leader, with the state that it reported. */
     public record Leader(InstanceKey address, PeerState.Member view) {}
 
-    private static Stream<PeerState.Member> told(Map<InstanceKey, PeerState> nodes) {
+    private static Stream<PeerState.Member> memberStates(Map<InstanceKey, PeerState> nodes) {
         return nodes.values().stream()
                 .filter(PeerState.Member.class::isInstance)
                 .map(PeerState.Member.class::cast);
@@ -50,7 +50,7 @@ public record GroupReport(
 
     /** Returns whether any reachable node holds raft data of the group. */
     public boolean hasMember() {
-        return told(nodes).findAny().isPresent();
+        return memberStates(nodes).findAny().isPresent();
     }
 
     /**
@@ -77,7 +77,7 @@ public record GroupReport(
         Leader leader = leader();
         Set<InstanceKey> members = leader != null
                 ? leader.view().members()
-                : told(nodes)
+                : memberStates(nodes)
                         .max(Comparator.comparingLong(PeerState.Member::term))
                         .map(PeerState.Member::members)
                         .orElse(Set.of());

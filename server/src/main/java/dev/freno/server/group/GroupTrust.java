@@ -30,14 +30,14 @@ public final class GroupTrust extends ConnectionTrust {
             throws CertificateException {
         String name = requireMember(chain);
         String wanted = engine.getPeerHost() + ":" + engine.getPeerPort();
-        if (!isSame(name, wanted)) {
+        if (!isSameAddress(name, wanted)) {
             throw new CertificateException("the node that answers at " + wanted + " is " + name
                     + " by its certificate: the name in RaftBind there and in RaftNodes here must be the same");
         }
     }
 
     /** Compares two {@code host:port} addresses, allowing for an IPv6 address without brackets. */
-    private static boolean isSame(String name, String wanted) {
+    private static boolean isSameAddress(String name, String wanted) {
         try {
             return name.equalsIgnoreCase(wanted) || name.equalsIgnoreCase(bracketed(wanted));
         } catch (IllegalArgumentException e) {

@@ -58,19 +58,19 @@ public final class NodeCertificate {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair pair = generator.generateKeyPair();
             byte[] publicKey = pair.getPublic().getEncoded();
-            byte[] content = element(
+            byte[] content = encodeElement(
                     SEQUENCE,
-                    element(INTEGER, SERIAL),
+                    encodeElement(INTEGER, SERIAL),
                     ECDSA_WITH_SHA256,
-                    distinguished(tags(name, publicKey, secrets)),
-                    element(SEQUENCE, time("20000101000000Z"), time("99991231235959Z")),
-                    distinguished(List.of(name)),
+                    encodeDistinguishedName(computeSecretTags(name, publicKey, secrets)),
+                    encodeElement(SEQUENCE, encodeTime("20000101000000Z"), encodeTime("99991231235959Z")),
+                    encodeDistinguishedName(List.of(name)),
                     publicKey);
             Signature signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(pair.getPrivate());
             signature.update(content);
-            byte[] signed = element(BIT_STRING, WHOLE_BYTES, signature.sign());
-            byte[] certificate = element(SEQUENCE, content, ECDSA_WITH_SHA256, signed);
+            byte[] signed = encodeElement(BIT_STRING, WHOLE_BYTES, signature.sign());
+            byte[] certificate = encodeElement(SEQUENCE, content, ECDSA_WITH_SHA256, signed);
             return PemFiles.keys(
                     pair.getPrivate(),
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate)));
@@ -79,26 +79,26 @@ public final class NodeCertificate {
         }
     }
 
-    private static List<String> tags(String name, byte[] publicKey, List<GroupSecret> secrets) {
+    private static List<String> computeSecretTags(String name, byte[] publicKey, List<GroupSecret> secrets) {
         return secrets.stream()
                 .map(secret -> new GroupKey(secret, GroupKey.Purpose.RAFT_CERTIFICATE))
                 .map(key -> key.sign(name.getBytes(UTF_8), publicKey))
                 .toList();
     }
 
-    private static byte[] distinguished(List<String> names) {
+    private static byte[] encodeDistinguishedName(List<String> names) {
         byte[][] all = names.stream()
-                .map(name -> element(UTF8_STRING, name.getBytes(UTF_8)))
-                .map(text -> element(SET, element(SEQUENCE, COMMON_NAME, text)))
+                .map(name -> encodeElement(UTF8_STRING, name.getBytes(UTF_8)))
+                .map(text -> encodeElement(SET, encodeElement(SEQUENCE, COMMON_NAME, text)))
                 .toArray(byte[][]::new);
-        return element(SEQUENCE, all);
+        return encodeElement(SEQUENCE, all);
     }
 
-    private static byte[] time(String text) {
-        return element(GENERALIZED_TIME, text.getBytes(US_ASCII));
+    private static byte[] encodeTime(String text) {
+        return encodeElement(GENERALIZED_TIME, text.getBytes(US_ASCII));
     }
     /** Encodes one DER element: the tag, the length, and the concatenated contents. */
-    private static byte[] element(int tag, byte[]... contents) {
+    private static byte[] encodeElement(int tag, byte[]... contents) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (byte[] content : contents) {
             all.writeBytes(content);

@@ -33,11 +33,11 @@ public final class NodeProofs {
     public static final String CALLER = "x-freno-caller";
 
     private static final int RUN_BYTES = 12;
-    private static final String GAP = " ";
+    private static final String SEPARATOR = " ";
 
     private final List<GroupKey> requests;
     private final List<GroupKey> answers;
-    private final String run;
+    private final String noncePrefix;
     private long count;
 
     /**
@@ -49,7 +49,7 @@ public final class NodeProofs {
      * @param caller the identity of the original client
      */
     public record Request(String to, String by, String forwardedFor, String caller, String method, String target) {
-        byte[][] with(String stamp) {
+        byte[][] signedFields(String stamp) {
             return Stream.of(stamp, to, by, forwardedFor, caller, method, target)
                     .map(text -> text.getBytes(StandardCharsets.UTF_8))
                     .toArray(byte[][]::new);
@@ -64,7 +64,7 @@ public final class NodeProofs {
      * @param body the response body as transmitted; empty for HEAD
      */
     public record SignedAnswer(int status, String contentType, String leading, Buffer body) {
-        byte[][] to(Request request, String proof) {
+        byte[][] signedFields(Request request, String proof) {
             return new byte[][] {
                 proof.getBytes(StandardCharsets.UTF_8),
                 request.method().getBytes(StandardCharsets.UTF_8),
@@ -100,31 +100,31 @@ public final class NodeProofs {
 
     /** Creates a signer and verifier for the given group secrets. The list must not be empty. */
     public NodeProofs(List<GroupSecret> secrets) {
-        requests = keys(secrets, Purpose.HTTP_REQUEST);
-        answers = keys(secrets, Purpose.HTTP_ANSWER);
+        requests = deriveKeys(secrets, Purpose.HTTP_REQUEST);
+        answers = deriveKeys(secrets, Purpose.HTTP_ANSWER);
         byte[] random = new byte[RUN_BYTES];
         new SecureRandom().nextBytes(random);
-        run = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        noncePrefix = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
     }
 
-    private static List<GroupKey> keys(List<GroupSecret> secrets, Purpose purpose) {
+    private static List<GroupKey> deriveKeys(List<GroupSecret> secrets, Purpose purpose) {
         return secrets.stream().map(secret -> new GroupKey(secret, purpose)).toList();
     }
 
     /** Signs an outgoing request. Each call returns a different proof, because it contains a new nonce. */
     public synchronized String ofRequest(Request request, long epochMillis) {
-        String stamp = new Stamp(epochMillis, run + '.' + count++).toString();
-        return stamp + GAP + sign(requests, request.with(stamp));
+        String stamp = new Stamp(epochMillis, noncePrefix + '.' + count++).toString();
+        return stamp + SEPARATOR + sign(requests, request.signedFields(stamp));
     }
 
     /** Verifies a request's proof, and returns its signing time and nonce; null if the proof is invalid. */
     public synchronized @Nullable Stamp stampOf(Request request, String proof) {
-        int end = proof.indexOf(GAP);
+        int end = proof.indexOf(SEPARATOR);
         if (end < 0) {
             return null;
         }
         String stamp = proof.substring(0, end);
-        return isSigned(requests, proof.substring(end + 1), request.with(stamp)) ? Stamp.parse(stamp) : null;
+        return isSigned(requests, proof.substring(end + 1), request.signedFields(stamp)) ? Stamp.parse(stamp) : null;
     }
 
     /**
@@ -133,7 +133,7 @@ public final class NodeProofs {
      * @param proof the request's proof header as received, valid or not
      */
     public synchronized String ofAnswer(SignedAnswer answer, Request request, String proof) {
-        return sign(answers, answer.to(request, proof));
+        return sign(answers, answer.signedFields(request, proof));
     }
 
     /**
@@ -142,19 +142,19 @@ public final class NodeProofs {
      * @param proof the request's proof header as sent
      */
     public synchronized boolean isAnswer(String signatures, SignedAnswer answer, Request request, String proof) {
-        return isSigned(answers, signatures, answer.to(request, proof));
+        return isSigned(answers, signatures, answer.signedFields(request, proof));
     }
 
     private static String sign(List<GroupKey> keys, byte[][] parts) {
         StringBuilder signatures = new StringBuilder();
         for (GroupKey key : keys) {
-            signatures.append(signatures.isEmpty() ? "" : GAP).append(key.sign(parts));
+            signatures.append(signatures.isEmpty() ? "" : SEPARATOR).append(key.sign(parts));
         }
         return signatures.toString();
     }
 
     private static boolean isSigned(List<GroupKey> keys, String signatures, byte[][] parts) {
-        String[] given = signatures.split(GAP, -1);
+        String[] given = signatures.split(SEPARATOR, -1);
         if (given.length > 2) {
             return false;
         }

@@ -33,7 +33,7 @@ public final class NodeTls {
         }
         return proven
                 ? unverified(own).setSsl(true)
-                : withKey(own)
+                : withClientCertificate(own)
                         .setSsl(true)
                         .setVerifyHost(true)
                         .setTrustOptions(TrustOptions.wrap(new NodeTrust(own.certificate())));
@@ -44,13 +44,13 @@ public final class NodeTls {
      * TLS is used only for {@code https} URLs.
      */
     public static HttpClientOptions unverified(@Nullable WebTls own) {
-        return withKey(own).setTrustAll(true).setVerifyHost(false);
+        return withClientCertificate(own).setTrustAll(true).setVerifyHost(false);
     }
 
     /**
      * Adds this node's certificate as client certificate, if the nodes are configured to request client certificates.
      */
-    private static HttpClientOptions withKey(@Nullable WebTls own) {
+    private static HttpClientOptions withClientCertificate(@Nullable WebTls own) {
         HttpClientOptions options = new HttpClientOptions();
         return own == null || own.clients() == WebTls.Clients.NO_CERTIFICATE
                 ? options
@@ -70,7 +70,7 @@ public final class NodeTls {
         /**
          * The last logged error about the certificate files, so that the same error is not logged at every handshake.
          */
-        private volatile String problem = "";
+        private volatile String lastLoggedError = "";
 
         public NodeKey(Path certificate, Path key) {
             this.certificate = certificate;
@@ -80,24 +80,24 @@ public final class NodeTls {
         @Override
         public @Nullable String chooseEngineClientAlias(
                 String[] types, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-            X509ExtendedKeyManager keys = read();
+            X509ExtendedKeyManager keys = reloadKeys();
             return keys == null ? null : keys.chooseEngineClientAlias(types, null, engine);
         }
 
         @Override
         public @Nullable String chooseEngineServerAlias(
                 String type, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-            X509ExtendedKeyManager keys = read();
+            X509ExtendedKeyManager keys = reloadKeys();
             return keys == null ? null : keys.chooseEngineServerAlias(type, null, engine);
         }
 
-        private @Nullable X509ExtendedKeyManager read() {
+        private @Nullable X509ExtendedKeyManager reloadKeys() {
             try {
                 newest = (X509ExtendedKeyManager) PemFiles.keys(certificate, key);
             } catch (PemException unusable) {
                 String why = String.valueOf(unusable.getMessage());
-                if (!why.equals(problem)) {
-                    problem = why;
+                if (!why.equals(lastLoggedError)) {
+                    lastLoggedError = why;
                     LOG.warn("{}: other nodes see the certificate from before, until that is put right", why);
                 }
             }

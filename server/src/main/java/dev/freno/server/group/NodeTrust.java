@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeTrust extends ConnectionTrust {
     private final Path own;
-    private final X509ExtendedTrustManager known = PemFiles.defaultTrustManager();
+    private final X509ExtendedTrustManager jvmTrust = PemFiles.defaultTrustManager();
     private volatile @Nullable X509ExtendedTrustManager newest;
 
     NodeTrust(Path own) {
@@ -28,28 +28,28 @@ final class NodeTrust extends ConnectionTrust {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        X509ExtendedTrustManager file = file();
+        X509ExtendedTrustManager file = reloadOwnCertificateFile();
         if (List.of(file.getAcceptedIssuers()).contains(chain[0])) {
             return;
         }
         try {
             file.checkServerTrusted(chain, type, engine);
         } catch (CertificateException unknown) {
-            known.checkServerTrusted(chain, type, engine);
+            jvmTrust.checkServerTrusted(chain, type, engine);
         }
     }
 
-    private X509ExtendedTrustManager file() throws CertificateException {
-        X509ExtendedTrustManager before = newest;
+    private X509ExtendedTrustManager reloadOwnCertificateFile() throws CertificateException {
+        X509ExtendedTrustManager fileTrust = newest;
         try {
-            before = PemFiles.trust(own);
-            newest = before;
-            return before;
+            fileTrust = PemFiles.trust(own);
+            newest = fileTrust;
+            return fileTrust;
         } catch (PemException unusable) {
-            if (before == null) {
+            if (fileTrust == null) {
                 throw new CertificateException(unusable.getMessage(), unusable);
             }
-            return before;
+            return fileTrust;
         }
     }
 }

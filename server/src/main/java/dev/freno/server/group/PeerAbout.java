@@ -23,7 +23,7 @@ public record PeerAbout(@Nullable String version, @Nullable Duration clockAhead,
     /**
      * Formats this node's time, forced leadership and version as the reply to an {@code about} query on the raft port.
      */
-    public static String tell(long nowMillis, boolean forced) {
+    public static String formatReply(long nowMillis, boolean forced) {
         return nowMillis + " " + forced + " " + OWN_VERSION;
     }
 
@@ -41,8 +41,8 @@ public record PeerAbout(@Nullable String version, @Nullable Duration clockAhead,
         if (!parts.matches()) {
             return UNKNOWN;
         }
-        long its = Long.parseLong(parts.group(1));
-        long ahead = its > answeredMillis ? its - answeredMillis : Math.min(0, its - askedMillis);
+        long peerMillis = Long.parseLong(parts.group(1));
+        long ahead = peerMillis > answeredMillis ? peerMillis - answeredMillis : Math.min(0, peerMillis - askedMillis);
         return new PeerAbout(parts.group(3), Duration.ofMillis(ahead), Boolean.parseBoolean(parts.group(2)));
     }
 }

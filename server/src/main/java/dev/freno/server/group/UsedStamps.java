@@ -41,7 +41,7 @@ public final class UsedStamps {
     }
 
     public synchronized Verdict use(NodeProofs.Stamp stamp, Moment now) {
-        forget(now.nanos());
+        evictOldStamps(now.nanos());
         boolean isNow = Math.abs(now.epochMillis() - stamp.epochMillis()) <= MAX_AGE.toMillis();
         // Compute the start time from the monotonic clock, because the wall clock may have been set since.
         if (!isNow || stamp.epochMillis() < now.epochMillisOf(since.nanos())) {
@@ -50,7 +50,7 @@ public final class UsedStamps {
         return used.size() < MAX && used.putIfAbsent(stamp.name(), now.nanos()) == null ? Verdict.TAKEN : Verdict.USED;
     }
 
-    private void forget(long nowNanos) {
+    private void evictOldStamps(long nowNanos) {
         Iterator<Long> oldest = used.values().iterator();
         while (oldest.hasNext() && nowNanos - oldest.next() > KEPT.toNanos()) {
             oldest.remove();

@@ -10,13 +10,15 @@ final class PeerAboutTest {
     @Test
     void read_ofAClockThatMayBeTheSame_isNoDifferenceHoweverLongTheAnswerTook() {
         for (long now : List.of(10_000L, 12_000L, 19_000L)) {
-            assertThat(PeerAbout.read(PeerAbout.tell(now, false), 10_000, 19_000)
+            assertThat(PeerAbout.read(PeerAbout.formatReply(now, false), 10_000, 19_000)
                             .clockAhead())
                     .isZero();
         }
-        assertThat(PeerAbout.read(PeerAbout.tell(21_000, true), 10_000, 19_000).clockAhead())
+        assertThat(PeerAbout.read(PeerAbout.formatReply(21_000, true), 10_000, 19_000)
+                        .clockAhead())
                 .isEqualTo(Duration.ofSeconds(2));
-        assertThat(PeerAbout.read(PeerAbout.tell(3_000, true), 10_000, 19_000).clockAhead())
+        assertThat(PeerAbout.read(PeerAbout.formatReply(3_000, true), 10_000, 19_000)
+                        .clockAhead())
                 .isEqualTo(Duration.ofSeconds(-7));
     }
 

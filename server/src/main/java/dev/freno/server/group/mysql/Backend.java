@@ -75,24 +75,24 @@ final class Backend {
 
     /** Connects and logs in to the backend. Blocks; the timeout applies separately to each round trip. */
     MySqlConnection connect(Duration limit) throws SQLException {
-        long beganNanos = begin();
+        long beganNanos = beginAttempt();
         try {
-            find(limit);
-            MySqlConnection made = new MySqlLogin(account, limit, MAX_ANSWER_BYTES, moments).connect(address);
+            resolveHost(limit);
+            MySqlConnection connection = new MySqlLogin(account, limit, MAX_ANSWER_BYTES, moments).connect(address);
             try {
-                made.query(session);
+                connection.query(session);
             } catch (SQLException e) {
-                made.abort();
+                connection.abort();
                 throw e;
             }
-            ended(beganNanos, null);
-            return made;
+            recordAttempt(beganNanos, null);
+            return connection;
         } catch (IOException unreachable) {
             SQLException failure = new SQLException(unreachable);
-            ended(beganNanos, failure);
+            recordAttempt(beganNanos, failure);
             throw failure;
         } catch (SQLException e) {
-            ended(beganNanos, e);
+            recordAttempt(beganNanos, e);
             throw e;
         }
     }
@@ -101,7 +101,7 @@ final class Backend {
      * Starts a connection attempt, or rethrows the last login failure during its backoff period. After that period one
      * caller may try again, while the others keep getting the last failure.
      */
-    private synchronized long begin() throws SQLException {
+    private synchronized long beginAttempt() throws SQLException {
         long now = nowNanos();
         if (refusal != null) {
             if (now - refusedNanos < waitNanos) {
@@ -112,8 +112,8 @@ final class Backend {
         return now;
     }
 
-    private synchronized void ended(long beganNanos, @Nullable SQLException error) {
-        Retry retry = error == null ? Retry.SOON : retry(MySqlFailure.of(error));
+    private synchronized void recordAttempt(long beganNanos, @Nullable SQLException error) {
+        Retry retry = error == null ? Retry.SOON : chooseBackoff(MySqlFailure.of(error));
         if (retry == Retry.SOON) {
             refusal = null;
         } else if (refusal == null || beganNanos >= refusedNanos) {
@@ -135,7 +135,7 @@ final class Backend {
      * Chooses the backoff after a failed connection attempt. Timeouts back off because a frozen MySQL server still
      * accepts connections, counts each abandoned login as an error, and blocks this host at {@code max_connect_errors}.
      */
-    private static Retry retry(MySqlFailure failure) {
+    private static Retry chooseBackoff(MySqlFailure failure) {
         return switch (failure.kind()) {
             case TIMEOUT -> Retry.SLOWLY;
             case CONNECT -> Retry.SOON;
@@ -147,18 +147,18 @@ final class Backend {
      * Resolves the backend's host name on another thread with a timeout, because DNS can take half a minute. The JVM
      * caches the result, so the login does not wait for DNS again.
      */
-    private void find(Duration limit) throws IOException {
-        FutureTask<InetAddress> asked;
+    private void resolveHost(Duration limit) throws IOException {
+        FutureTask<InetAddress> pendingLookup;
         synchronized (this) {
-            asked = lookup;
-            if (asked == null || asked.isDone()) {
-                asked = new FutureTask<>(() -> InetAddress.getByName(address.host()));
-                lookup = asked;
-                Thread.ofPlatform().daemon().name("freno-mysql-name").start(asked);
+            pendingLookup = lookup;
+            if (pendingLookup == null || pendingLookup.isDone()) {
+                pendingLookup = new FutureTask<>(() -> InetAddress.getByName(address.host()));
+                lookup = pendingLookup;
+                Thread.ofPlatform().daemon().name("freno-mysql-name").start(pendingLookup);
             }
         }
         try {
-            asked.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            pendingLookup.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
             throw new SocketTimeoutException(
                     "the name " + address.host() + " was not found within " + limit.toMillis() + " ms");

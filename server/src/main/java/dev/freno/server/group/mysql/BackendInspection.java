@@ -17,14 +17,15 @@ public final class BackendInspection {
 
     private static final int MAX_ROWS = 1000;
     private static final String AGE = "timestampdiff(second, last_seen_active, now())";
-    private static final String MINE = " where (domain = ? or (share_domain = ? and share_domain <> ''))";
+    private static final String IN_OWN_DOMAINS = " where (domain = ? or (share_domain = ? and share_domain <> ''))";
     private static final String LEASES = "select convert(domain using utf8mb4), convert(service_id using utf8mb4), "
-            + AGE + ", " + LeaseTable.EXPIRED + " from service_election" + MINE + " order by domain limit " + MAX_ROWS;
+            + AGE + ", " + LeaseTable.EXPIRED + " from service_election" + IN_OWN_DOMAINS + " order by domain limit "
+            + MAX_ROWS;
     private static final String SERVICES = "select convert(domain using utf8mb4), convert(service_id using utf8mb4), "
-            + AGE + " from service_health" + MINE + " and last_seen_active >= now() - interval 1 hour"
+            + AGE + " from service_health" + IN_OWN_DOMAINS + " and last_seen_active >= now() - interval 1 hour"
             + " order by domain, service_id limit " + MAX_ROWS;
 
-    private final Link link;
+    private final BackendConnection link;
     private final Backend backend;
     private final String domain;
     private final String shareDomain;
@@ -38,7 +39,7 @@ public final class BackendInspection {
         this.backend = backend;
         this.domain = domain;
         this.shareDomain = shareDomain;
-        link = new Link(backend, LIMIT);
+        link = new BackendConnection(backend, LIMIT);
     }
 
     /**
@@ -51,18 +52,18 @@ public final class BackendInspection {
             GroupSettings.MySqlBackend settings, String domain, String shareDomain, Moments moments) {
         BackendInspection inspection = new BackendInspection(new Backend(settings, moments), domain, shareDomain);
         try {
-            return inspection.report();
+            return inspection.buildReport();
         } finally {
             inspection.link.close();
         }
     }
 
-    private BackendReport report() {
+    private BackendReport buildReport() {
         try {
             link.run(open -> true);
-            TableCheck.ALL.forEach(this::look);
+            TableCheck.ALL.forEach(this::inspectTable);
         } catch (SQLException e) {
-            errors.add("the " + backend + " cannot be used: " + BackendFailure.reason(e));
+            errors.add("the " + backend + " cannot be used: " + BackendErrors.reason(e));
         }
         return new BackendReport(
                 backend.toString(),
@@ -76,16 +77,16 @@ public final class BackendInspection {
                 warnings);
     }
 
-    private void look(TableCheck check) {
+    private void inspectTable(TableCheck check) {
         try {
             link.run(open -> {
-                check.attempt(open);
-                warnings.addAll(check.remarks(open));
+                check.testPrivileges(open);
+                warnings.addAll(check.findWarnings(open));
                 read(open, check.table());
                 return true;
             });
         } catch (SQLException e) {
-            (check.isNeeded() ? errors : warnings).add(check.table() + ": " + BackendFailure.reason(e));
+            (check.isNeeded() ? errors : warnings).add(check.table() + ": " + BackendErrors.reason(e));
         }
     }
 

@@ -35,7 +35,7 @@ final class Election {
     static final Duration CLAIM = Duration.ofSeconds(4);
 
     static final Duration RENEWAL = Duration.ofSeconds(1);
-    static final Duration LOOK = Duration.ofMillis(500);
+    static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private static final String UNKNOWN = "";
     private static final Logger LOG = LoggerFactory.getLogger(Election.class);
@@ -45,16 +45,16 @@ final class Election {
     private final LeaderLease lease;
     private final Moments moments;
     private final Supplier<CompletableFuture<Boolean>> readRules;
-    private final BackendFailure failures;
+    private final BackendErrors failures;
     private final Observation observation = new Observation(LeaseTable.LEASE);
     private final NamesakeLog namesakes;
     private volatile View view = View.NONE;
-    private boolean isStanding = true;
+    private boolean isCandidate = true;
     private boolean isHeld;
     private boolean isFailing;
     private boolean hasHadLeader;
     private long workedNanos = LeaderLease.BEFORE_ALL;
-    private volatile boolean isHeadless;
+    private volatile boolean isElectionUnavailable;
     private volatile boolean isPreparing;
     /** The monotonic time at which the last confirmed lease renewal was sent. */
     private volatile long provenNanos;
@@ -96,7 +96,7 @@ final class Election {
         this.moments = moments;
         this.readRules = readRules;
         this.namesakes = new NamesakeLog(self);
-        this.failures = new BackendFailure(
+        this.failures = new BackendErrors(
                 "the lease of domain '" + self.domain() + "' at the " + backend + " cannot be asked for",
                 "Without it this node does not lead; it goes on trying");
     }
@@ -106,29 +106,29 @@ final class Election {
     }
 
     Duration interval() {
-        return isHeld && !isFailing ? RENEWAL : LOOK;
+        return isHeld && !isFailing ? RENEWAL : POLL_INTERVAL;
     }
 
     /**
      * Renews the lease if this node holds it; otherwise reads the lease row and takes it if allowed. Blocks for a few
      * seconds at most.
      */
-    void step() {
-        isFailing = !failures.tries(isHeld ? this::renew : this::look);
+    void runRound() {
+        isFailing = !failures.runAndLogFailure(isHeld ? this::renewLease : this::tryAcquireLease);
         long now = now();
         workedNanos = isFailing ? workedNanos : now;
         hasHadLeader |= isHeld || (view.holder() != null && !self.serviceId().equals(view.holder()));
-        isHeadless = isFailing
+        isElectionUnavailable = isFailing
                 && !hasHadLeader
                 && (workedNanos == LeaderLease.BEFORE_ALL || now - workedNanos > LeaseTable.LEASE.toNanos());
     }
 
     /** Returns whether the backend is failing, and this process has not seen any elected leader since its start. */
-    boolean isHeadless() {
-        return isHeadless;
+    boolean isElectionUnavailable() {
+        return isElectionUnavailable;
     }
 
-    private void renew() throws SQLException {
+    private void renewLease() throws SQLException {
         long sent = now();
         int epoch = lease.epoch();
         // While the previous claim holds, no other node can have taken the row, so matching the name is enough.
@@ -136,7 +136,7 @@ final class Election {
         String renewed = isProven ? table.renew() : table.resume(written);
         if (renewed != null) {
             if (now() - (isProven ? provenNanos : sent) < CLAIM.toNanos()) {
-                proven(sent, epoch, renewed);
+                recordRenewal(sent, epoch, renewed);
             } else {
                 // The response came so late that its timestamp may be from another process's write.
                 written = UNKNOWN;
@@ -156,13 +156,13 @@ final class Election {
         }
     }
 
-    private void look() throws SQLException {
+    private void tryAcquireLease() throws SQLException {
         LeaseRow row = table.read();
         if (row != null) {
-            namesakes.saw(row, observation.saw(row, now()));
+            namesakes.recordRow(row, observation.recordRow(row, now()));
         }
         view = new View(row == null || row.expired() ? null : row.holder(), now() + CLAIM.toNanos());
-        if (!isStanding) {
+        if (!isCandidate) {
             return;
         }
         long sent = now();
@@ -188,11 +188,11 @@ final class Election {
         }
         if (now() - sent < CLAIM.toNanos()) {
             isHeld = true;
-            proven(sent, epoch, taken);
+            recordRenewal(sent, epoch, taken);
         }
     }
 
-    private void proven(long sent, int epoch, String when) {
+    private void recordRenewal(long sent, int epoch, String when) {
         view = new View(self.serviceId(), now() + CLAIM.toNanos());
         provenNanos = sent;
         written = when;
@@ -215,7 +215,7 @@ final class Election {
      * node's claim to leadership. Returns false if the release failed.
      */
     boolean withdraw() {
-        isStanding = false;
+        isCandidate = false;
         try {
             if (isHeld) {
                 isHeld = false;
@@ -223,7 +223,7 @@ final class Election {
             }
             return true;
         } catch (SQLException e) {
-            LOG.warn("the lease was not released: {}", BackendFailure.reason(e));
+            LOG.warn("the lease was not released: {}", BackendErrors.reason(e));
             return false;
         }
     }
@@ -250,12 +250,12 @@ final class Election {
         /**
          * Records a lease row that was read while this process does not hold the lease.
          *
-         * @param anew whether the row has changed since the previous read
+         * @param hasChanged whether the row has changed since the previous read
          */
-        void saw(LeaseRow row, boolean anew) {
+        void recordRow(LeaseRow row, boolean hasChanged) {
             if (!row.holder().equals(self.serviceId())) {
                 writes = 0;
-            } else if (anew && ++writes == CERTAIN) {
+            } else if (hasChanged && ++writes == CERTAIN) {
                 LOG.error(
                         "another process leads domain '{}' under the name of this node, '{}'. This node does not lead meanwhile."
                                 + " Each node needs a name of its own: set HttpAdvertise",
@@ -287,14 +287,14 @@ final class Election {
          * @param nowNanos a time after the query returned
          * @return whether the row has changed since the previous read
          */
-        boolean saw(LeaseRow row, long nowNanos) {
+        boolean recordRow(LeaseRow row, long nowNanos) {
             boolean first = seen == null;
-            boolean anew = !row.isSameWriteAs(seen);
-            if (anew) {
+            boolean hasChanged = !row.isSameWriteAs(seen);
+            if (hasChanged) {
                 sinceNanos = nowNanos;
             }
             seen = row;
-            return anew && !first;
+            return hasChanged && !first;
         }
 
         boolean mayTake(long nowNanos) {

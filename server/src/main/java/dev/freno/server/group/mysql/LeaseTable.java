@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Times come from the backend's clock, truncated to whole seconds: a 5 s lease written at 10.99 is stored as 10, and
  * has expired when {@code now()} returns 16.
  */
-record LeaseTable(Link link, GroupMember self) {
+record LeaseTable(BackendConnection link, GroupMember self) {
     static final Duration LEASE = Duration.ofSeconds(5);
     static final Duration LIMIT = Duration.ofSeconds(1);
 
@@ -47,11 +47,11 @@ record LeaseTable(Link link, GroupMember self) {
 
     /** Reads the lease row of this node's domain; null if the row does not exist. */
     @Nullable LeaseRow read() throws SQLException {
-        List<LeaseRow> rows = link.run(open -> Sql.rows(open, READ, this::leaseRow, self.domain()));
+        List<LeaseRow> rows = link.run(open -> Sql.rows(open, READ, this::toLeaseRow, self.domain()));
         return rows.isEmpty() ? null : rows.getFirst();
     }
 
-    private LeaseRow leaseRow(ResultSet row) throws SQLException {
+    private LeaseRow toLeaseRow(ResultSet row) throws SQLException {
         if (!self.domain().equals(row.getString(1))) {
             throw new SQLException("the backend's table takes the domains '" + row.getString(1) + "' and '"
                     + self.domain() + "' for one; give service_election.domain a binary collation");
@@ -62,9 +62,9 @@ record LeaseTable(Link link, GroupMember self) {
     /** Inserts the missing lease row. Returns the stored timestamp, or null if another node inserted the row first. */
     @Nullable String insert() throws SQLException {
         try {
-            return write(INSERT, self.domain(), self.shareDomain(), self.serviceId());
+            return writeLeaseRow(INSERT, self.domain(), self.shareDomain(), self.serviceId());
         } catch (SQLException e) {
-            if (BackendFailure.isDuplicate(e)) {
+            if (BackendErrors.isDuplicate(e)) {
                 return null;
             }
             throw e;
@@ -75,21 +75,21 @@ record LeaseTable(Link link, GroupMember self) {
      * Takes over the lease if its row is expired and unchanged since it was read. Returns the new timestamp, or null.
      */
     @Nullable String take(LeaseRow seen) throws SQLException {
-        return write(TAKE, self.serviceId(), self.shareDomain(), self.domain(), seen.holder(), seen.written());
+        return writeLeaseRow(TAKE, self.serviceId(), self.shareDomain(), self.domain(), seen.holder(), seen.written());
     }
 
     /**
      * Renews the lease if its row has this node's name, whichever process wrote it. Returns the new timestamp, or null.
      */
     @Nullable String renew() throws SQLException {
-        return write(RENEW, self.shareDomain(), self.domain(), self.serviceId());
+        return writeLeaseRow(RENEW, self.shareDomain(), self.domain(), self.serviceId());
     }
 
     /**
      * Renews the lease only if its row is exactly as this process last wrote it. Returns the new timestamp, or null.
      */
     @Nullable String resume(String written) throws SQLException {
-        return write(RESUME, self.shareDomain(), self.domain(), self.serviceId(), written);
+        return writeLeaseRow(RESUME, self.shareDomain(), self.domain(), self.serviceId(), written);
     }
 
     /**
@@ -103,7 +103,7 @@ record LeaseTable(Link link, GroupMember self) {
     }
 
     /** Runs a statement on the lease row, and returns the stored {@code last_seen_active}; null if no row matched. */
-    private @Nullable String write(String sql, Object... values) throws SQLException {
+    private @Nullable String writeLeaseRow(String sql, Object... values) throws SQLException {
         List<String> written = link.run(open -> Sql.run(open, sql, values) == 1
                 ? Sql.rows(open, WRITTEN, row -> row.getString(1), self.domain(), self.serviceId())
                 : List.of());

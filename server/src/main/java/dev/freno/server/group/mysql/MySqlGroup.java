@@ -39,9 +39,9 @@ import org.slf4j.LoggerFactory;
 public final class MySqlGroup implements Group {
     private static final Logger LOG = LoggerFactory.getLogger(MySqlGroup.class);
     private static final Duration HAND_OVER = Duration.ofSeconds(2);
-    private static final Duration HAND_OVER_LOOK = Duration.ofMillis(50);
+    private static final Duration HAND_OVER_POLL = Duration.ofMillis(50);
     private static final Duration CLOSE = Duration.ofSeconds(1);
-    private static final Duration TELL = Duration.ofMillis(100);
+    private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(100);
     private static final Duration PURGE = Duration.ofSeconds(60);
     private static final Duration RULES_LIMIT = Duration.ofSeconds(2);
     private static final Duration HEALTH_LIMIT = Duration.ofSeconds(1);
@@ -51,9 +51,9 @@ public final class MySqlGroup implements Group {
     private final GroupListener listener;
     private final Moments moments;
     private final LeaderLease lease = new LeaderLease();
-    private final Link leaseLink;
-    private final Link rulesLink;
-    private final Link healthLink;
+    private final BackendConnection leaseLink;
+    private final BackendConnection rulesLink;
+    private final BackendConnection healthLink;
     private final Worker leaseThread;
     private final Worker rulesThread;
     private final Worker healthThread;
@@ -65,7 +65,7 @@ public final class MySqlGroup implements Group {
     private final RulesCopy copy;
     private final RuleBook book;
     private final Election election;
-    private final HealthList health;
+    private final HeartbeatTable health;
     private final AtomicBoolean handedOver = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
     private boolean seenLeading;
@@ -87,14 +87,14 @@ public final class MySqlGroup implements Group {
         healthThread = new Worker("freno-mysql-health", moments);
         events = new Worker("freno-mysql-events", moments);
         copyThread = new Worker("freno-mysql-copy", moments);
-        leaseLink = new Link(backend, LeaseTable.LIMIT);
-        rulesLink = new Link(backend, RULES_LIMIT);
-        healthLink = new Link(backend, HEALTH_LIMIT);
+        leaseLink = new BackendConnection(backend, LeaseTable.LIMIT);
+        rulesLink = new BackendConnection(backend, RULES_LIMIT);
+        healthLink = new BackendConnection(backend, HEALTH_LIMIT);
         String name = backend.toString();
         book = new RuleBook(rulesLink, self, lease, moments, rulesThread, events, listener::rulesChanged, name);
         lease.begin(LeaderLease.BEFORE_ALL);
         election = new Election(new LeaseTable(leaseLink, self), self, lease, moments, this::readRules, name);
-        health = new HealthList(healthLink, self, name);
+        health = new HeartbeatTable(healthLink, self, name);
     }
 
     /**
@@ -129,11 +129,11 @@ public final class MySqlGroup implements Group {
         if (before != null) {
             book.restore(before);
         }
-        leaseThread.repeat(election::interval, election::step);
+        leaseThread.repeat(election::interval, election::runRound);
         rulesThread.repeat(() -> RuleBook.INTERVAL, book::read);
         rulesThread.repeat(() -> PURGE, this::purge);
-        healthThread.repeat(() -> HealthList.INTERVAL, health::step);
-        events.repeat(() -> TELL, this::tellLeadership);
+        healthThread.repeat(() -> HeartbeatTable.INTERVAL, health::exchangeHeartbeats);
+        events.repeat(() -> NOTIFY_INTERVAL, this::notifyLeadershipChange);
         copyThread.repeat(() -> RuleBook.INTERVAL, this::copyRules);
     }
 
@@ -150,12 +150,12 @@ public final class MySqlGroup implements Group {
     }
 
     private void purge() {
-        if (leads()) {
+        if (holdsLease()) {
             book.purge();
         }
     }
 
-    private void tellLeadership() {
+    private void notifyLeadershipChange() {
         boolean leading = isLeading();
         if (leading != seenLeading) {
             seenLeading = leading;
@@ -163,17 +163,17 @@ public final class MySqlGroup implements Group {
         }
     }
 
-    private boolean leads() {
+    private boolean holdsLease() {
         return lease.isValidAt(moments.now().nanos());
     }
 
     private boolean isForced() {
-        return forced && election.isHeadless();
+        return forced && election.isElectionUnavailable();
     }
 
     @Override
     public boolean isLeading() {
-        return !closed.get() && (leads() || isForced());
+        return !closed.get() && (holdsLease() || isForced());
     }
 
     @Override
@@ -189,7 +189,7 @@ public final class MySqlGroup implements Group {
     @Override
     public GroupStatus status() {
         boolean leading = isLeading();
-        boolean proven = leads();
+        boolean proven = holdsLease();
         Election.View view = election.view();
         boolean healthy = !closed.get() && view.isFreshAt(moments.now().nanos());
         boolean isForced = isForced();
@@ -234,14 +234,14 @@ public final class MySqlGroup implements Group {
             return;
         }
         long untilNanos = moments.now().nanos() + HAND_OVER.toNanos();
-        boolean led = leads();
+        boolean led = holdsLease();
         lease.endForGood();
         boolean isReleased = CompletableFuture.supplyAsync(election::withdraw, leaseThread)
                 .completeOnTimeout(false, HAND_OVER.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         try {
             while (led && isReleased && isAwaitingSuccessor() && moments.now().nanos() < untilNanos) {
-                Thread.sleep(HAND_OVER_LOOK);
+                Thread.sleep(HAND_OVER_POLL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -269,14 +269,14 @@ public final class MySqlGroup implements Group {
                     .join();
         } finally {
             stop();
-            events.execute(this::tellLeadership);
+            events.execute(this::notifyLeadershipChange);
             events.close(CLOSE);
         }
     }
 
     /** Stops this node's connections and threads without releasing the lease, as if the process had been killed. */
     void stop() {
-        List.of(leaseLink, rulesLink, healthLink).forEach(Link::close);
+        List.of(leaseLink, rulesLink, healthLink).forEach(BackendConnection::close);
         List.of(leaseThread, rulesThread, healthThread, copyThread).forEach(thread -> thread.close(Duration.ZERO));
     }
 }

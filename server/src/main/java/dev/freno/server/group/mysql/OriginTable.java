@@ -34,7 +34,7 @@ final class OriginTable {
     private static final String DELETE =
             "delete from " + NAME + " where rule_table = ? and rule_name = ? and set_at = from_unixtime(?)";
 
-    private boolean isMissingSaid;
+    private boolean isMissingTableLogged;
 
     /** Identifies one version of a rule: its table, its name, and the epoch second in which it was set. */
     record Key(String table, String name, long atSeconds) {}
@@ -54,28 +54,28 @@ final class OriginTable {
                     origin.reason());
             return rule;
         } catch (SQLException e) {
-            return without(e, () -> RuleTable.plain(rule));
+            return fallBackWithoutOrigins(e, () -> RuleTable.withoutOriginDetails(rule));
         }
     }
 
     /** A fallback that works without the table {@code rule_origins}. */
-    interface Otherwise<T> {
+    interface Fallback<T> {
         T run() throws SQLException;
     }
 
     /** Runs the fallback and logs one warning if the error is a schema or privilege problem; otherwise rethrows it. */
-    <T> T without(SQLException error, Otherwise<T> otherwise) throws SQLException {
-        if (!BackendFailure.needsOperator(error)) {
+    <T> T fallBackWithoutOrigins(SQLException error, Fallback<T> fallback) throws SQLException {
+        if (!BackendErrors.needsOperator(error)) {
             throw error;
         }
-        T done = otherwise.run();
-        if (!isMissingSaid) {
-            isMissingSaid = true;
+        T done = fallback.run();
+        if (!isMissingTableLogged) {
+            isMissingTableLogged = true;
             LOG.warn(
                     "the backend's table {} cannot be used: {}. Rules do not tell who set them and why, all else works."
                             + " `freno schema` prints it",
                     NAME,
-                    BackendFailure.reason(error));
+                    BackendErrors.reason(error));
         }
         return done;
     }
@@ -87,7 +87,7 @@ final class OriginTable {
         for (RuleTable table : RuleTable.values()) {
             // Query only the rule tables that have origins, because the others may not exist.
             if (old.stream().anyMatch(key -> key.table().equals(table.table))) {
-                needed.addAll(table.keys(open));
+                needed.addAll(table.readOriginKeys(open));
             }
         }
         try (PreparedStatement delete = open.prepareStatement(DELETE)) {

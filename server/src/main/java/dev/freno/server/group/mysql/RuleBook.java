@@ -48,20 +48,20 @@ final class RuleBook {
 
     private static final Logger LOG = LoggerFactory.getLogger(RuleBook.class);
 
-    private final Link link;
+    private final BackendConnection link;
     private final GroupMember self;
     private final LeaderLease lease;
     private final Moments moments;
     private final Executor thread;
     private final Executor events;
     private final Consumer<Rules> changed;
-    private final BackendFailure failures;
+    private final BackendErrors failures;
     private final OriginTable origins = new OriginTable();
     private final Outage tooMany = new Outage();
-    private final Semaphore room = new Semaphore(MAX_IN_FLIGHT);
+    private final Semaphore inFlightPermits = new Semaphore(MAX_IN_FLIGHT);
     private volatile Rules rules = Rules.NONE;
     private volatile boolean isKnown;
-    private boolean isMissingSaid;
+    private boolean isMissingTableLogged;
     private boolean isCommitting;
     private boolean isUncertain;
 
@@ -71,7 +71,7 @@ final class RuleBook {
      * @param events delivers command results and rule changes, so that slow callbacks do not block {@code thread}
      */
     RuleBook(
-            Link link,
+            BackendConnection link,
             GroupMember self,
             LeaderLease lease,
             Moments moments,
@@ -86,7 +86,7 @@ final class RuleBook {
         this.thread = thread;
         this.events = events;
         this.changed = changed;
-        this.failures = new BackendFailure(
+        this.failures = new BackendErrors(
                 "the rules at the " + backend + " cannot be read", "The rules last known stay in force on this node");
     }
 
@@ -106,7 +106,7 @@ final class RuleBook {
 
     /** Reloads all rules, and notifies the listener if they have changed. Returns false if the reload failed. */
     boolean read() {
-        return read(leads());
+        return read(holdsLease());
     }
 
     /**
@@ -118,7 +118,7 @@ final class RuleBook {
     }
 
     private boolean read(boolean asHolder) {
-        return failures.tries(() -> link.run(open -> {
+        return failures.runAndLogFailure(() -> link.run(open -> {
             if (asHolder && !LeaseTable.isHeld(open, self)) {
                 throw new SQLException("this server does not have the lease of this node");
             }
@@ -128,13 +128,13 @@ final class RuleBook {
 
     private Rules readAll(Connection open) throws SQLException {
         long now = moments.now().epochMillis();
-        List<Rule> known = new ArrayList<>();
+        List<Rule> loaded = new ArrayList<>();
         boolean isTooMany = false;
         for (RuleTable table : RuleTable.values()) {
             List<Optional<Rule>> rows =
-                    table == RuleTable.EXEMPTIONS ? exemptions(open, now) : table.readAll(open, origins, now);
+                    table == RuleTable.EXEMPTIONS ? readExemptions(open, now) : table.readAll(open, origins, now);
             isTooMany |= rows.size() > table.bound;
-            rows.stream().limit(table.bound).flatMap(Optional::stream).forEach(known::add);
+            rows.stream().limit(table.bound).flatMap(Optional::stream).forEach(loaded::add);
         }
         if (isTooMany && tooMany.begins()) {
             LOG.error(
@@ -146,30 +146,30 @@ final class RuleBook {
         } else if (!isTooMany && tooMany.ends()) {
             LOG.info("the backend holds no more rules than are kept: all are in force again");
         }
-        publish(Rules.of(known));
+        publish(Rules.of(loaded));
         return rules;
     }
 
     /** Reads the exemptions. Returns none if {@code exempt_apps} is unusable, because older schemas lack that table. */
-    private List<Optional<Rule>> exemptions(Connection open, long nowMillis) throws SQLException {
+    private List<Optional<Rule>> readExemptions(Connection open, long nowMillis) throws SQLException {
         try {
             return RuleTable.EXEMPTIONS.readAll(open, origins, nowMillis);
         } catch (SQLException e) {
-            if (!BackendFailure.needsOperator(e)) {
+            if (!BackendErrors.needsOperator(e)) {
                 throw e;
             }
-            if (!isMissingSaid) {
-                isMissingSaid = true;
-                LOG.info("{}; all else works", noExemptions(e));
+            if (!isMissingTableLogged) {
+                isMissingTableLogged = true;
+                LOG.info("{}; all else works", describeMissingExemptionsTable(e));
             }
             return List.of();
         }
     }
 
     /** Returns the message that explains why apps cannot be exempted, and how to create the missing table. */
-    private static String noExemptions(SQLException error) {
+    private static String describeMissingExemptionsTable(SQLException error) {
         return "no app can be exempt: the backend's table " + RuleTable.EXEMPTIONS.table + " cannot be used ("
-                + BackendFailure.reason(error) + "); run `freno schema`, which prints it, and create it";
+                + BackendErrors.reason(error) + "); run `freno schema`, which prints it, and create it";
     }
 
     /** Replaces this node's rules, and notifies the listener if they have changed. */
@@ -190,7 +190,7 @@ final class RuleBook {
                 return true;
             });
         } catch (SQLException e) {
-            LOG.debug("rows that have ended are not removed: {}", BackendFailure.reason(e));
+            LOG.debug("rows that have ended are not removed: {}", BackendErrors.reason(e));
         }
     }
 
@@ -202,18 +202,18 @@ final class RuleBook {
     }
 
     /** Purges a table that older schemas lack, and ignores errors about a missing table or privilege. */
-    private static void purgeOptional(BackendFailure.Attempt purge) throws SQLException {
+    private static void purgeOptional(BackendErrors.Attempt purge) throws SQLException {
         try {
             purge.run();
         } catch (SQLException e) {
-            if (!BackendFailure.needsOperator(e)) {
+            if (!BackendErrors.needsOperator(e)) {
                 throw e;
             }
         }
     }
 
     CompletionStage<CommandResult> submit(RuleCommand command) {
-        if (!leads()) {
+        if (!holdsLease()) {
             return CompletableFuture.completedFuture(new CommandResult.NoLeader());
         }
         RuleTable table = RuleTable.of(command);
@@ -221,27 +221,27 @@ final class RuleBook {
             // DropExpired needs no statement: expired rows have no effect, and the periodic purge deletes them.
             return CompletableFuture.completedFuture(new CommandResult.Committed());
         }
-        String flaw = flaw(command);
+        String flaw = findRefusalReason(command);
         if (flaw != null) {
             return CompletableFuture.completedFuture(new CommandResult.Refused(flaw));
         }
-        if (!room.tryAcquire()) {
+        if (!inFlightPermits.tryAcquire()) {
             return CompletableFuture.completedFuture(new CommandResult.Busy(MAX_IN_FLIGHT + " commands are under way"));
         }
         long until = moments.now().nanos() + LIMIT.toNanos();
-        return CompletableFuture.supplyAsync(() -> carryOut(command, table, until), thread)
-                .whenComplete((result, bug) -> room.release())
+        return CompletableFuture.supplyAsync(() -> executeCommand(command, table, until), thread)
+                .whenComplete((result, bug) -> inFlightPermits.release())
                 .thenApplyAsync(Function.identity(), events)
                 .minimalCompletionStage();
     }
 
-    private boolean leads() {
+    private boolean holdsLease() {
         return lease.isValidAt(moments.now().nanos());
     }
 
     /** Returns the reason why a command cannot be stored as a row of the backend, or null if it can. */
-    static @Nullable String flaw(RuleCommand command) {
-        String name = key(command);
+    static @Nullable String findRefusalReason(RuleCommand command) {
+        String name = rowKey(command);
         if (name.length() > MAX_NAME) {
             return "a name of " + name.length() + " characters is longer than the MySQL backend's tables hold";
         }
@@ -255,7 +255,7 @@ final class RuleBook {
     }
 
     /** Returns the primary key of the row that a command changes: {@code app}, {@code app/store} or the host. */
-    private static String key(RuleCommand command) {
+    private static String rowKey(RuleCommand command) {
         return switch (command) {
             case RuleCommand.OfApp app -> {
                 String scope = app.scope();
@@ -266,8 +266,8 @@ final class RuleBook {
         };
     }
 
-    private CommandResult carryOut(RuleCommand command, RuleTable table, long untilNanos) {
-        if (!leads()) {
+    private CommandResult executeCommand(RuleCommand command, RuleTable table, long untilNanos) {
+        if (!holdsLease()) {
             return new CommandResult.NoLeader();
         }
         if (moments.now().nanos() >= untilNanos) {
@@ -275,31 +275,31 @@ final class RuleBook {
         }
         isCommitting = false;
         try {
-            return link.run(open -> transaction(open, command, table));
+            return link.run(open -> runTransaction(open, command, table));
         } catch (SQLException e) {
-            String why = BackendFailure.reason(e);
+            String why = BackendErrors.reason(e);
             if (isCommitting) {
                 isUncertain = true;
                 thread.execute(this::read);
                 return new CommandResult.Unknown(why);
             }
-            return BackendFailure.doesNotFit(e)
+            return BackendErrors.doesNotFit(e)
                     ? new CommandResult.Refused("the MySQL backend cannot hold it: " + why)
                     : new CommandResult.Failed("the MySQL backend failed: " + why);
         }
     }
 
-    private CommandResult transaction(Connection open, RuleCommand command, RuleTable table) throws SQLException {
+    private CommandResult runTransaction(Connection open, RuleCommand command, RuleTable table) throws SQLException {
         if (isUncertain) {
             // The outcome of an earlier COMMIT is unknown, so this node's copy of the rules may be out of date.
             readAll(open);
             isUncertain = false;
         }
         Sql.run(open, "start transaction");
-        Rules.Change made = write(open, command, table);
-        if (made.refusal() != null) {
+        Rules.Change change = write(open, command, table);
+        if (change.refusal() != null) {
             Sql.run(open, "rollback");
-            return new CommandResult.Refused(made.refusal());
+            return new CommandResult.Refused(change.refusal());
         }
         if (!LeaseTable.isHeldAndLocked(open, self)) {
             lease.limit(LeaderLease.BEFORE_ALL);
@@ -308,35 +308,35 @@ final class RuleBook {
         }
         isCommitting = true;
         Sql.run(open, "commit");
-        publish(made.rules());
-        return leads()
+        publish(change.rules());
+        return holdsLease()
                 ? new CommandResult.Committed()
                 : new CommandResult.Unknown("leadership ended while it was under way");
     }
 
     /** Writes the row of a command, and returns the resulting rules as the table stored them, or a refusal. */
     private Rules.Change write(Connection open, RuleCommand command, RuleTable table) throws SQLException {
-        String key = key(command);
+        String key = rowKey(command);
         Rule found;
         try {
             found = table.readOne(open, key);
         } catch (SQLException e) {
-            if (table == RuleTable.EXEMPTIONS && BackendFailure.needsOperator(e)) {
-                return refused(noExemptions(e));
+            if (table == RuleTable.EXEMPTIONS && BackendErrors.needsOperator(e)) {
+                return refused(describeMissingExemptionsTable(e));
             }
             throw e;
         }
         boolean isSame = found != null && found.key().equals(key);
-        Rule after = after(isSame ? found : null, command);
-        Rules.Change made = after == null ? rules.apply(command) : rules.with(after);
-        if (made.refusal() != null) {
-            return made;
+        Rule after = applyToRow(isSame ? found : null, command);
+        Rules.Change change = after == null ? rules.apply(command) : rules.with(after);
+        if (change.refusal() != null) {
+            return change;
         }
         if (after == null) {
             if (isSame) {
-                table.end(open, key);
+                table.markRemoved(open, key);
             }
-            return made;
+            return change;
         }
         if (found != null && !isSame && found.isActiveAt(moments.now().epochMillis())) {
             return refused("the collation of the backend's table takes '" + key + "' and '" + found.key()
@@ -344,18 +344,18 @@ final class RuleBook {
         }
         table.write(open, after);
         Rule kept = table.readOne(open, key);
-        if (!RuleTable.plain(after).equals(kept)) {
-            return refused("the backend's table keeps " + kept + " for " + RuleTable.plain(after));
+        if (!RuleTable.withoutOriginDetails(after).equals(kept)) {
+            return refused("the backend's table keeps " + kept + " for " + RuleTable.withoutOriginDetails(after));
         }
         return rules.with(origins.write(open, table, after));
     }
 
     /** Applies a command to the rule in its row, if any. Returns the rule to store, or null if no rule remains. */
-    static @Nullable Rule after(@Nullable Rule before, RuleCommand command) {
+    static @Nullable Rule applyToRow(@Nullable Rule before, RuleCommand command) {
         Rules row = before == null ? Rules.NONE : Rules.of(List.of(before));
         return row.apply(command).rules().all().stream()
                 .findFirst()
-                .map(RuleTable::whole)
+                .map(RuleTable::roundToSeconds)
                 .orElse(null);
     }
 

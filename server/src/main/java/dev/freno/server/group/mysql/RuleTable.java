@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The three backend tables that hold rules. Times are written and read as epoch seconds, so time zones and the
  * backend's clock do not affect them. The columns hold whole seconds, and the leader must see the same rule as all
- * other nodes, so each rule is {@linkplain #whole rounded} before it is written.
+ * other nodes, so each rule is {@linkplain #roundToSeconds rounded} before it is written.
  */
 enum RuleTable {
     THROTTLES("throttled_apps", "app_name", "throttled_at", Rules.MAX_THROTTLES),
@@ -86,7 +86,7 @@ enum RuleTable {
         };
     }
 
-    private String sql(String template) {
+    private String expandSql(String template) {
         return template.replace("{table}", table)
                 .replace("{name}", name)
                 .replace("{at}", at)
@@ -102,9 +102,9 @@ enum RuleTable {
         String where = " where {end} is null or r.expires_at > from_unixtime(?) order by r.{name} limit " + (bound + 1);
         long now = nowMillis / SECOND;
         try {
-            return Sql.rows(open, sql(WITH_ORIGINS + where), this::read, now);
+            return Sql.rows(open, expandSql(WITH_ORIGINS + where), this::read, now);
         } catch (SQLException e) {
-            return origins.without(e, () -> Sql.rows(open, sql(PLAIN + where), this::read, now));
+            return origins.fallBackWithoutOrigins(e, () -> Sql.rows(open, expandSql(PLAIN + where), this::read, now));
         }
     }
 
@@ -113,7 +113,7 @@ enum RuleTable {
      * collation, the returned rule's name may be spelled differently.
      */
     @Nullable Rule readOne(Connection transaction, String key) throws SQLException {
-        return Sql.rows(transaction, sql(PLAIN + " where r.{name} = ? for update"), this::read, key).stream()
+        return Sql.rows(transaction, expandSql(PLAIN + " where r.{name} = ? for update"), this::read, key).stream()
                 .flatMap(Optional::stream)
                 .findFirst()
                 .orElse(null);
@@ -123,7 +123,7 @@ enum RuleTable {
     private Optional<Rule> read(ResultSet row) throws SQLException {
         Long until = row.getObject(2, Long.class);
         Double ratio = row.getObject(3, Double.class);
-        return rule(
+        return toRule(
                 row.getString(1),
                 ratio != null && ratio >= 0 && ratio <= 1 ? ratio : 1.0,
                 until == null ? Expiry.NEVER : new Expiry(until),
@@ -134,7 +134,7 @@ enum RuleTable {
      * Builds a rule from a row's values. Returns empty for invalid rows that other programs may write, such as a
      * throttle without an app or an exemption without an expiry.
      */
-    Optional<Rule> rule(String key, double ratio, Expiry expiry, RuleOrigin origin) {
+    Optional<Rule> toRule(String key, double ratio, Expiry expiry, RuleOrigin origin) {
         int slash = key.indexOf('/'); // App names never contain a slash.
         String app = slash < 0 ? key : key.substring(0, slash);
         String store = slash < 0 ? null : key.substring(slash + 1);
@@ -172,14 +172,14 @@ enum RuleTable {
                     + until + ", ?)";
             Sql.run(
                     transaction,
-                    sql(insert + update + ", ratio = values(ratio)"),
+                    expandSql(insert + update + ", ratio = values(ratio)"),
                     rule.key(),
                     atSeconds(rule),
                     throttle.ratio());
         } else {
             String insert =
                     "insert into {table} ({name}, {at}, expires_at) values (?, from_unixtime(?), " + until + ")";
-            Sql.run(transaction, sql(insert + update), rule.key(), atSeconds(rule));
+            Sql.run(transaction, expandSql(insert + update), rule.key(), atSeconds(rule));
         }
     }
 
@@ -187,10 +187,10 @@ enum RuleTable {
      * Removes a rule by setting its expiry to 1970. The row stays for a while, because nodes of the original freno do
      * not notice deleted rows.
      */
-    void end(Connection transaction, String key) throws SQLException {
+    void markRemoved(Connection transaction, String key) throws SQLException {
         Sql.run(
                 transaction,
-                sql("update {table} set expires_at = " + ENDED_BY_COMMAND + ", {at} = now() where {name} = ?"),
+                expandSql("update {table} set expires_at = " + ENDED_BY_COMMAND + ", {at} = now() where {name} = ?"),
                 key);
     }
 
@@ -202,23 +202,25 @@ enum RuleTable {
     void purge(Connection open, long nowMillis) throws SQLException {
         Sql.run(
                 open,
-                sql("delete from {table} where (expires_at = " + ENDED_BY_COMMAND
+                expandSql("delete from {table} where (expires_at = " + ENDED_BY_COMMAND
                         + " and {at} < now() - interval 60 second)"
                         + " or (expires_at > " + ENDED_BY_COMMAND
                         + " and expires_at < least(now(), from_unixtime(?)) - interval 1 day) limit " + MAX_DELETED),
                 nowMillis / SECOND);
         String over = " from {table} where expires_at > " + ENDED_BY_COMMAND + " and expires_at < now()";
-        long ended = Sql.rows(open, sql("select count(*)" + over), row -> row.getLong(1))
+        long ended = Sql.rows(open, expandSql("select count(*)" + over), row -> row.getLong(1))
                 .getFirst();
         if (ended > bound) {
-            Sql.run(open, sql("delete" + over + " order by expires_at limit " + Math.min(ended - bound, MAX_DELETED)));
+            Sql.run(
+                    open,
+                    expandSql("delete" + over + " order by expires_at limit " + Math.min(ended - bound, MAX_DELETED)));
         }
     }
 
     long countInForce(Connection open) throws SQLException {
         return Sql.rows(
                         open,
-                        sql("select count(*) from {table} r where {end} is null or r.expires_at > now()"),
+                        expandSql("select count(*) from {table} r where {end} is null or r.expires_at > now()"),
                         row -> row.getLong(1))
                 .getFirst();
     }
@@ -226,10 +228,10 @@ enum RuleTable {
     /**
      * Returns the name and creation second of every rule in this table that no command has removed, even if expired.
      */
-    List<OriginTable.Key> keys(Connection open) throws SQLException {
+    List<OriginTable.Key> readOriginKeys(Connection open) throws SQLException {
         return Sql.rows(
                 open,
-                sql("select convert({name} using utf8mb4), cast(coalesce(unix_timestamp({at}), 0) as signed)"
+                expandSql("select convert({name} using utf8mb4), cast(coalesce(unix_timestamp({at}), 0) as signed)"
                         + " from {table} r where {end} is null or expires_at > " + ENDED_BY_COMMAND),
                 row -> new OriginTable.Key(table, row.getString(1), row.getLong(2)));
     }
@@ -239,10 +241,10 @@ enum RuleTable {
     }
 
     /** Rounds a rule's times to whole seconds, as the columns store them. The expiry is rounded up, never down. */
-    static Rule whole(Rule rule) {
+    static Rule roundToSeconds(Rule rule) {
         RuleOrigin origin = rule.origin();
         long until = rule.expiry().epochMillis();
-        return with(
+        return withExpiryAndOrigin(
                 rule,
                 until > Long.MAX_VALUE - SECOND ? Expiry.NEVER : new Expiry(Math.ceilDiv(until, SECOND) * SECOND),
                 new RuleOrigin(origin.who(), origin.from(), atSeconds(rule) * SECOND, origin.reason()));
@@ -251,11 +253,12 @@ enum RuleTable {
     /**
      * Returns the rule as the original freno's tables store it: with its creation time, but without who set it and why.
      */
-    static Rule plain(Rule rule) {
-        return with(rule, rule.expiry(), RuleOrigin.at(rule.origin().atMillis()));
+    static Rule withoutOriginDetails(Rule rule) {
+        return withExpiryAndOrigin(
+                rule, rule.expiry(), RuleOrigin.at(rule.origin().atMillis()));
     }
 
-    private static Rule with(Rule rule, Expiry expiry, RuleOrigin origin) {
+    private static Rule withExpiryAndOrigin(Rule rule, Expiry expiry, RuleOrigin origin) {
         return switch (rule) {
             case Throttle t ->
                 // Adding 0.0 turns a ratio of -0.0 into 0.0.

@@ -36,7 +36,7 @@ record TableCheck(String table, String name, int length) {
     }
 
     /** Tests the SELECT, INSERT, UPDATE and DELETE privileges without changing rows, and throws if one is missing. */
-    void attempt(Connection open) throws SQLException {
+    void testPrivileges(Connection open) throws SQLException {
         Sql.rows(open, "select 1 from " + table + " limit 1", row -> 1);
         Sql.run(open, "insert into %1$s select * from %1$s where 1 = 0".formatted(table));
         Sql.run(open, "update %1$s set %2$s = %2$s where 1 = 0".formatted(table, name));
@@ -44,13 +44,13 @@ record TableCheck(String table, String name, int length) {
     }
 
     /** Returns warnings about harmful differences between this table and its definition in {@code freno schema}. */
-    List<String> remarks(Connection open) throws SQLException {
-        return Sql.rows(open, COLUMNS, this::remarks, table).stream()
+    List<String> findWarnings(Connection open) throws SQLException {
+        return Sql.rows(open, COLUMNS, this::findWarnings, table).stream()
                 .flatMap(List::stream)
                 .toList();
     }
 
-    private List<String> remarks(ResultSet row) throws SQLException {
+    private List<String> findWarnings(ResultSet row) throws SQLException {
         String engine = row.getString(1);
         String column = row.getString(2).toLowerCase(Locale.ROOT);
         Long holds = row.getObject(3, Long.class);

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  * Notifies the {@link GroupListener} when this node gains or loses leadership, and when a follower becomes unreachable
  * or reachable. Brief lapses, which are common on a busy machine, are suppressed.
  *
- * <p>{@link #look} must be called from one thread.
+ * <p>{@link #notifyChanges} must be called from one thread.
  */
 final class GroupNews {
     /**
@@ -23,7 +23,7 @@ final class GroupNews {
     private static final Duration LAPSE = Duration.ofSeconds(1);
 
     /** Within this period, the listener is not notified twice in a row that the same member is unreachable. */
-    private static final Duration SAME_NEWS = Duration.ofMinutes(1);
+    private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(1);
 
     private final GroupListener listener;
     private final Executor events;
@@ -31,13 +31,13 @@ final class GroupNews {
     private final BooleanSupplier mayLead;
     private final BooleanSupplier isLeading;
     /** The last reported reachability of each member. Only accessed by tasks of {@link #events}. */
-    private final Map<String, MemberNews> members = new HashMap<>();
+    private final Map<String, ReportedReachability> members = new HashMap<>();
 
-    private volatile boolean toldLeading;
-    private long toldTrulyNanos;
+    private volatile boolean reportedLeading;
+    private long lastAccurateNanos;
 
     /** The reachability of a member as last reported to the listener, and the time of that report. */
-    private record MemberNews(boolean answers, long sinceNanos) {}
+    private record ReportedReachability(boolean answers, long sinceNanos) {}
 
     /**
      * Creates a notifier that assumes this node is not yet the leader.
@@ -59,41 +59,43 @@ final class GroupNews {
         this.isLeading = isLeading;
     }
 
-    void look(Moment now) {
-        if (toldLeading && mayLead.getAsBoolean()) {
-            quorum.changes()
+    void notifyChanges(Moment now) {
+        if (reportedLeading && mayLead.getAsBoolean()) {
+            quorum.takeReachabilityChanges()
                     .forEach((member, answers) -> events.execute(() -> {
-                        if (isNews(member, answers, now.nanos())) {
+                        if (shouldNotify(member, answers, now.nanos())) {
                             listener.memberAnswers(member, answers);
                         }
                     }));
         }
         boolean leading = isLeading.getAsBoolean();
-        if (leading == toldLeading) {
-            toldTrulyNanos = now.nanos();
-        } else if (leading || !mayLead.getAsBoolean() || now.nanos() - toldTrulyNanos >= LAPSE.toNanos()) {
-            tellLeadership();
+        if (leading == reportedLeading) {
+            lastAccurateNanos = now.nanos();
+        } else if (leading || !mayLead.getAsBoolean() || now.nanos() - lastAccurateNanos >= LAPSE.toNanos()) {
+            notifyLeadershipChange();
         }
     }
 
     /** Filters out repeated reports of an unreachable member, which occur when the leader's lease lapses briefly. */
-    private boolean isNews(String member, boolean answers, long nowNanos) {
-        MemberNews before = members.get(member);
-        if (before != null && before.answers() == answers && nowNanos - before.sinceNanos() < SAME_NEWS.toNanos()) {
+    private boolean shouldNotify(String member, boolean answers, long nowNanos) {
+        ReportedReachability before = members.get(member);
+        if (before != null
+                && before.answers() == answers
+                && nowNanos - before.sinceNanos() < REPEAT_INTERVAL.toNanos()) {
             return false;
         }
-        members.put(member, new MemberNews(answers, nowNanos));
+        members.put(member, new ReportedReachability(answers, nowNanos));
         return true;
     }
 
     /** Notifies the listener without the grace period, if leadership has changed since the last notification. */
-    void tellLeadership() {
+    void notifyLeadershipChange() {
         events.execute(() -> {
             boolean leading = isLeading.getAsBoolean();
-            if (leading != toldLeading) {
-                toldLeading = leading;
+            if (leading != reportedLeading) {
+                reportedLeading = leading;
                 // The listener resets its state at each leadership change, even within one raft term.
-                quorum.forgetChanges();
+                quorum.resetReportedReachability();
                 members.clear();
                 listener.leadershipChanged(leading);
             }

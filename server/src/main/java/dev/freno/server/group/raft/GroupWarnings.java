@@ -29,7 +29,7 @@ final class GroupWarnings {
 
     private final KnownMembers members;
     private final DataDirectory directory;
-    private final AtomicBoolean isLooking = new AtomicBoolean();
+    private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private volatile List<String> warnings = List.of();
 
     GroupWarnings(KnownMembers members, DataDirectory directory) {
@@ -43,21 +43,21 @@ final class GroupWarnings {
     }
 
     /** Starts a check for warnings on a separate thread, because the disk may hang. Does nothing if one is running. */
-    void lookSoon() {
-        if (isLooking.compareAndSet(false, true)) {
+    void refreshInBackground() {
+        if (isRefreshing.compareAndSet(false, true)) {
             RaftPeerClient.THREADS
                     .newThread(() -> {
                         try {
-                            look();
+                            refreshWarnings();
                         } finally {
-                            isLooking.set(false);
+                            isRefreshing.set(false);
                         }
                     })
                     .start();
         }
     }
 
-    private void look() {
+    private void refreshWarnings() {
         List<String> found = new ArrayList<>();
         members.about().forEach((member, about) -> {
             Duration ahead = about.clockAhead();
@@ -66,14 +66,14 @@ final class GroupWarnings {
                         + (ahead.isNegative() ? "behind" : "ahead of") + " this node's: rules end by the clock");
             }
         });
-        Set<InstanceKey> others = members.othersAlone();
+        Set<InstanceKey> others = members.findGroupWithoutThisNode();
         if (others != null) {
             found.add("The group " + others + " does not count this node as a member. "
                     + (directory.isJoining()
                             ? "If that lasts, run 'freno group add'"
                             : "If it was removed, stop it, and empty its data directory before it is added again"));
         }
-        String disk = directory.shortage();
+        String disk = directory.diskSpaceWarning();
         if (disk != null) {
             found.add(disk);
         }

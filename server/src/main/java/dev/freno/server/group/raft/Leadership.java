@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>The followers receive no heartbeat for 250 to 500 ms, and one starts an election. A majority votes only for a
  *       node whose log has all committed entries, so every acknowledged throttle survives. Ratis does this.
- *   <li>{@link #elected}: the winner records the time, and Ratis applies the rest of its log to the rules.
- *   <li>{@link #beganToLead}: the winner does not act as leader yet. The old leader may be alive but frozen or
+ *   <li>{@link #recordElection}: the winner records the time, and Ratis applies the rest of its log to the rules.
+ *   <li>{@link #onLeaderReady}: the winner does not act as leader yet. The old leader may be alive but frozen or
  *       partitioned, so its lease must expire first.
  *   <li>{@link #renew} sends heartbeats every 50 ms, and {@link #followed} extends the lease when a majority has
  *       replied. From the first such majority on, this node acts as leader.
@@ -94,7 +94,7 @@ final class Leadership implements Quorum.Events {
     }
 
     /** Returns whether this node holds a valid leader lease right now. */
-    boolean isProven() {
+    boolean hasValidLease() {
         return lease.isValidAt(moments.now().nanos());
     }
 
@@ -120,7 +120,7 @@ final class Leadership implements Quorum.Events {
     }
 
     /** Records the time at which this node won a raft election. */
-    void elected() {
+    void recordElection() {
         electedNanos = moments.now().nanos();
     }
 
@@ -129,7 +129,7 @@ final class Leadership implements Quorum.Events {
      *
      * @param released whether the previous leader released its lease, so that there is no need to wait for its expiry
      */
-    void beganToLead(boolean released) {
+    void onLeaderReady(boolean released) {
         // Use each election time once. If Ratis did not report the election, the current time is a safe upper bound.
         long now = moments.now().nanos();
         long elected = electedNanos == LeaderLease.BEFORE_ALL ? now : electedNanos;
@@ -164,15 +164,15 @@ final class Leadership implements Quorum.Events {
             Duration holds = quorum.hasFollowers() ? Quorum.LEASE : LEASE_ALONE;
             lease.confirm(epoch, now.nanos() + holds.toNanos());
         } else {
-            quorum.ask(now.nanos());
+            quorum.requestLeaseRenewal(now.nanos());
         }
     }
 
     @Override
     public void followed(long sinceNanos) {
-        boolean led = isProven();
+        boolean led = hasValidLease();
         lease.confirm(lease.epoch(), sinceNanos + Quorum.LEASE.toNanos());
-        if (!led && isProven()) {
+        if (!led && hasValidLease()) {
             onProven.run();
         }
     }
@@ -185,7 +185,7 @@ final class Leadership implements Quorum.Events {
     }
 
     /** Ends the lease when Ratis reports that this node is no longer the leader. */
-    void ceasedToLead() {
+    void onLeadershipLost() {
         lease.end();
         stepAfter.accept(Duration.ZERO);
     }

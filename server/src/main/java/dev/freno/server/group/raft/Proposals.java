@@ -42,10 +42,10 @@ final class Proposals {
     private final Executor sender;
     private final Executor events;
     private final Moments moments;
-    private final Semaphore room;
+    private final Semaphore inFlightPermits;
 
     /** One callback per command in flight, which completes that command as {@code Unknown} with a given reason. */
-    private final Set<Consumer<String>> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<Consumer<String>> inFlight = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates the submitter of raft commands.
@@ -70,7 +70,7 @@ final class Proposals {
         this.sender = sender;
         this.events = events;
         this.moments = moments;
-        this.room = new Semaphore(tuning.maxInFlight());
+        this.inFlightPermits = new Semaphore(tuning.maxInFlight());
     }
 
     /** Submits a command to the raft group without blocking. */
@@ -94,7 +94,7 @@ final class Proposals {
 
     private boolean isRefusedForEndedRules(RuleCommand command, CommandResult result) {
         return result instanceof CommandResult.Refused
-                && machine.kept().apply(command).refusal() != null
+                && machine.storedRules().apply(command).refusal() != null
                 && machine.rules().apply(command).refusal() == null;
     }
 
@@ -114,26 +114,26 @@ final class Proposals {
     }
 
     private CompletionStage<CommandResult> propose(byte[] entry) {
-        if (!room.tryAcquire()) {
+        if (!inFlightPermits.tryAcquire()) {
             return CompletableFuture.completedFuture(
                     new CommandResult.Busy(tuning.maxInFlight() + " commands are under way"));
         }
         CompletableFuture<CommandResult> outcome = new CompletableFuture<>();
         Consumer<String> abandon = why -> outcome.complete(new CommandResult.Unknown(why));
-        underWay.add(abandon);
+        inFlight.add(abandon);
         sender.execute(() -> send(entry, outcome));
         return outcome.completeOnTimeout(
                         new CommandResult.Unknown("no answer within " + tuning.commandTimeout()),
                         tuning.commandTimeout().toNanos(),
                         TimeUnit.NANOSECONDS)
-                .whenComplete((result, bug) -> underWay.remove(abandon))
+                .whenComplete((result, bug) -> inFlight.remove(abandon))
                 .thenApplyAsync(Function.identity(), events)
                 .minimalCompletionStage();
     }
 
     private void send(byte[] entry, CompletableFuture<CommandResult> outcome) {
         if (outcome.isDone()) { // The command timed out while queued.
-            room.release();
+            inFlightPermits.release();
             return;
         }
         CompletableFuture<RaftClientReply> answer;
@@ -143,16 +143,16 @@ final class Proposals {
             answer = CompletableFuture.failedFuture(e);
         }
         var _ = answer.whenComplete((reply, error) -> {
-            room.release();
-            outcome.complete(error == null ? result(reply) : unknown(error));
+            inFlightPermits.release();
+            outcome.complete(error == null ? toCommandResult(reply) : unknown(error));
         });
     }
 
     void abandon(String why) {
-        underWay.forEach(abandon -> abandon.accept(why));
+        inFlight.forEach(abandon -> abandon.accept(why));
     }
 
-    private static CommandResult result(RaftClientReply reply) {
+    private static CommandResult toCommandResult(RaftClientReply reply) {
         if (reply.isSuccess()) {
             String refusal = reply.getMessage().getContent().toStringUtf8();
             return refusal.isEmpty() ? new CommandResult.Committed() : new CommandResult.Refused(refusal);

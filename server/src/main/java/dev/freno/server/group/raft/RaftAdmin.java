@@ -95,13 +95,13 @@ public final class RaftAdmin {
      * @throws GroupChangeException if the change was not confirmed; the message says why, and what to do
      */
     public void add(String address, Consumer<String> progress) throws GroupChangeException {
-        InstanceKey added = parse(address);
+        InstanceKey added = parseAddress(address);
         if (configured.isLocal()) {
             throw new GroupChangeException("other nodes cannot reach the raft port of " + configured.name()
                     + ", which is open to its own machine only for as long as nothing protects it. "
                     + GroupSecret.HOW_TO_ADD + "; restart it, and try again");
         }
-        Set<InstanceKey> members = settledLeader().view().members();
+        Set<InstanceKey> members = awaitStableLeader().view().members();
         if (members.contains(added)) {
             progress.accept(added + " is a member already: the group is " + members);
             return;
@@ -116,11 +116,11 @@ public final class RaftAdmin {
             }
             pause();
         }
-        GroupReport.Leader leader = settledLeader();
+        GroupReport.Leader leader = awaitStableLeader();
         progress.accept(added + " catches up with " + leader.address() + ", and will vote after that");
         Set<InstanceKey> with = new TreeSet<>(leader.view().members());
         with.add(added);
-        change(leader, with, () -> {
+        changeMembership(leader, with, () -> {
             if (port.ask(added) instanceof PeerState.Member at
                     && port.ask(leader.address()) instanceof PeerState.Member goal) {
                 progress.accept(added + " has entry " + at.applied() + " of " + goal.committed());
@@ -165,9 +165,9 @@ public final class RaftAdmin {
      * @throws GroupChangeException if the change was not confirmed; the message says why, and what to do
      */
     public void remove(String address, Consumer<String> progress) throws GroupChangeException {
-        InstanceKey removed = parse(address);
+        InstanceKey removed = parseAddress(address);
         GroupReport report = look();
-        GroupReport.Leader leader = settledLeader(report);
+        GroupReport.Leader leader = awaitStableLeader(report);
         Set<InstanceKey> members = leader.view().members();
         if (!members.contains(removed)) {
             // Fail, because this may be a typo: the operator would go on to stop a node that is still a member.
@@ -185,11 +185,11 @@ public final class RaftAdmin {
         }
         if (leader.address().equals(removed)) {
             transfer(null, progress);
-            leader = settledLeader();
+            leader = awaitStableLeader();
         }
         Set<InstanceKey> without = new TreeSet<>(leader.view().members());
         without.remove(removed);
-        change(leader, without, () -> {});
+        changeMembership(leader, without, () -> {});
         progress.accept(removed + " is no member any more: the group is " + without
                 + ". Stop it now, and empty its data directory before it is ever added again");
     }
@@ -202,8 +202,8 @@ public final class RaftAdmin {
      * @throws GroupChangeException if the transfer was not confirmed; the message says why, and what to do
      */
     public void transfer(@Nullable String target, Consumer<String> progress) throws GroupChangeException {
-        InstanceKey wanted = target == null ? null : parse(target);
-        GroupReport.Leader before = settledLeader();
+        InstanceKey wanted = target == null ? null : parseAddress(target);
+        GroupReport.Leader before = awaitStableLeader();
         Set<InstanceKey> members = before.view().members();
         if (before.address().equals(wanted)) {
             progress.accept(wanted + " leads already");
@@ -223,8 +223,8 @@ public final class RaftAdmin {
             if (!answer.isEmpty() && !answer.equals("ok")) {
                 throw new GroupChangeException(before.address() + " refused: " + answer);
             }
-        // Failed gRPC calls throw unchecked exceptions. The leader may have stepped down before it could reply; the
-        // loop below finds out.
+            // Failed gRPC calls throw unchecked exceptions. The leader may have stepped down before it could reply; the
+            // loop below finds out.
         } catch (IOException | RuntimeException e) {
             LOG.debug("no answer from {}", before.address(), e);
         }
@@ -243,12 +243,12 @@ public final class RaftAdmin {
                 + " in time. It leads on, or another does: see freno group status");
     }
 
-    private GroupReport.Leader settledLeader() throws GroupChangeException {
-        return settledLeader(look());
+    private GroupReport.Leader awaitStableLeader() throws GroupChangeException {
+        return awaitStableLeader(look());
     }
 
     /** Waits until the group has a leader and no membership change is in progress. */
-    private GroupReport.Leader settledLeader(GroupReport first) throws GroupChangeException {
+    private GroupReport.Leader awaitStableLeader(GroupReport first) throws GroupChangeException {
         GroupReport report = first;
         for (int round = 0; round < ROUNDS; round++) {
             GroupReport.Leader leader = report.leader();
@@ -270,9 +270,10 @@ public final class RaftAdmin {
      *
      * @param meanwhile runs once per second until the change is committed
      */
-    private void change(GroupReport.Leader first, Set<InstanceKey> to, Runnable meanwhile) throws GroupChangeException {
+    private void changeMembership(GroupReport.Leader first, Set<InstanceKey> to, Runnable meanwhile)
+            throws GroupChangeException {
         GroupReport.Leader leader = first;
-        FutureTask<?> change = begin(leader, to);
+        FutureTask<?> change = startMembershipChange(leader, to);
         int attempt = 1;
         while (true) {
             try {
@@ -294,13 +295,13 @@ public final class RaftAdmin {
                             e);
                 }
                 attempt++;
-                leader = settledLeader();
-                change = begin(leader, to);
+                leader = awaitStableLeader();
+                change = startMembershipChange(leader, to);
             }
         }
     }
 
-    private FutureTask<?> begin(GroupReport.Leader leader, Set<InstanceKey> to) {
+    private FutureTask<?> startMembershipChange(GroupReport.Leader leader, Set<InstanceKey> to) {
         FutureTask<?> change = new FutureTask<>(() -> {
             port.change(leader.address(), leader.view().members(), to);
             return to;
@@ -318,7 +319,7 @@ public final class RaftAdmin {
         }
     }
 
-    private InstanceKey parse(String address) throws GroupChangeException {
+    private InstanceKey parseAddress(String address) throws GroupChangeException {
         try {
             return InstanceKey.parse(address, configured.self().port());
         } catch (IllegalArgumentException e) {

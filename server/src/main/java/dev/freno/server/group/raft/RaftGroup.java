@@ -20,11 +20,11 @@ import dev.freno.server.group.raft.members.ForcedClaim;
 import dev.freno.server.group.raft.members.GroupEntry;
 import dev.freno.server.group.raft.members.KnownMembers;
 import dev.freno.server.group.raft.ratis.Membership;
+import dev.freno.server.group.raft.ratis.PeerReconnector;
 import dev.freno.server.group.raft.ratis.RaftNode;
 import dev.freno.server.group.raft.ratis.RaftPeerClient;
 import dev.freno.server.group.raft.ratis.RaftTuning;
 import dev.freno.server.group.raft.ratis.RatisSettings;
-import dev.freno.server.group.raft.ratis.SilentPeers;
 import dev.freno.server.net.Worker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,12 +84,12 @@ public final class RaftGroup implements Group {
     private final Leadership leadership;
     private final RulesStateMachine machine;
     private final Proposals proposals;
-    private final KnownMembers known;
+    private final KnownMembers knownMembers;
     private final GroupNews news;
     private final GroupWarnings warnings;
-    private final EndedRules endedRules;
+    private final RuleExpiry ruleExpiry;
     private final HungDisk hungDisk;
-    private final SilentPeers silentPeers;
+    private final PeerReconnector reconnector;
 
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile @Nullable String fatal;
@@ -124,18 +124,18 @@ public final class RaftGroup implements Group {
                 forced,
                 announcement,
                 node,
-                delay -> clock.executeAfter(delay, this::step),
+                delay -> clock.executeAfter(delay, this::runTick),
                 moments,
-                this::tellLeadership);
-        machine = new RulesStateMachine(directory, leadership, listener, events, this::die, http, moments);
-        known = new KnownMembers(members, http, node, leadership.quorum(), port, moments);
-        proposals = new Proposals(node, leadership, machine, known, tuning, sender, events, moments);
+                this::notifyLeadershipChange);
+        machine = new RulesStateMachine(directory, leadership, listener, events, this::failPermanently, http, moments);
+        knownMembers = new KnownMembers(members, http, node, leadership.quorum(), port, moments);
+        proposals = new Proposals(node, leadership, machine, knownMembers, tuning, sender, events, moments);
         news = new GroupNews(listener, events, leadership.quorum(), leadership::mayLead, this::isLeading);
-        warnings = new GroupWarnings(known, directory);
-        endedRules = new EndedRules(machine, leadership, proposals, moments);
+        warnings = new GroupWarnings(knownMembers, directory);
+        ruleExpiry = new RuleExpiry(machine, leadership, proposals, moments);
         hungDisk =
                 new HungDisk(directory.toString(), leadership.quorum()::isAheadOfLeader, leadership::resign, moments);
-        silentPeers = new SilentPeers(members.self(), node, leadership.quorum());
+        reconnector = new PeerReconnector(members.self(), node, leadership.quorum());
         announceFromNanos = moments.now().nanos();
     }
 
@@ -182,8 +182,8 @@ public final class RaftGroup implements Group {
     }
 
     private void start() throws GroupStartException {
-        entry.enter(machine, leadership.quorum(), forced::received);
-        forced.look();
+        entry.enter(machine, leadership.quorum(), forced::onRaftMessage);
+        forced.pollMembers();
         if (forced.isValid() && directory.hasGroupOfOne()) {
             throw new GroupStartException(members.name() + " has not been in the group " + members
                     + " yet, and would lead without the rules that it had alone. Do not force it: take RaftNodes out of the"
@@ -192,28 +192,29 @@ public final class RaftGroup implements Group {
         synchronized (this) {
             started = true;
             if (fatal != null) {
-                tellDeath(fatal);
+                reportFatalError(fatal);
             }
         }
-        clock.repeat(tuning::tick, this::step);
-        clock.repeat(tuning::dropExpiredEvery, endedRules::look);
+        clock.repeat(tuning::tick, this::runTick);
+        clock.repeat(tuning::dropExpiredEvery, ruleExpiry::expireRules);
         clock.repeat(tuning::heartbeatEvery, this::writeHeartbeat);
-        clock.repeat(() -> GroupWarnings.LOOK_EVERY, warnings::lookSoon);
-        clock.repeat(() -> SilentPeers.LOOK_EVERY, silentPeers::reconnect);
-        clock.repeat(() -> ForcedClaim.INTERVAL, forced::lookSoon);
-        clock.repeat(() -> node.leader() == null ? tuning.tick() : ASK_MEMBERS_EVERY, known::ask);
+        clock.repeat(() -> GroupWarnings.LOOK_EVERY, warnings::refreshInBackground);
+        clock.repeat(() -> PeerReconnector.LOOK_EVERY, reconnector::reconnect);
+        clock.repeat(() -> ForcedClaim.INTERVAL, forced::pollInBackground);
+        clock.repeat(() -> node.leader() == null ? tuning.tick() : ASK_MEMBERS_EVERY, knownMembers::pollMembers);
         clock.executeAfter(tuning.snapshotEvery(), () -> clock.repeat(tuning::snapshotEvery, this::takeSnapshot));
     }
 
     /** Renews the lease, announces this node if it is the leader, and notifies the listener. Runs every 50 ms. */
-    private void step() {
+    private void runTick() {
         if (!started) {
             return; // A single node can be elected before its start is complete.
         }
         Moment now = moments.now();
         try {
             if (!node.isAlive()) {
-                die("the raft server has stopped, as it does when the node has been removed from its group");
+                failPermanently(
+                        "the raft server has stopped, as it does when the node has been removed from its group");
                 return;
             }
             leadership.renew(now);
@@ -223,7 +224,7 @@ public final class RaftGroup implements Group {
                 proposals.note(announcement);
             }
         } finally {
-            news.look(now);
+            news.notifyChanges(now);
         }
     }
 
@@ -246,32 +247,32 @@ public final class RaftGroup implements Group {
         }
     }
 
-    private void tellLeadership() {
-        news.tellLeadership();
+    private void notifyLeadershipChange() {
+        news.notifyLeadershipChange();
     }
 
     /** Handles a fatal raft error: this node leaves the group until the process is restarted. */
-    private synchronized void die(String why) {
+    private synchronized void failPermanently(String why) {
         if (!closed.get() && fatal == null) {
             fatal = why;
             leadership.endForGood();
             if (started) { // During the start, the error either fails the start or is reported after it.
-                tellDeath(why);
+                reportFatalError(why);
             }
         }
     }
 
-    private void tellDeath(String cause) {
-        String why = directory.failure(cause);
+    private void reportFatalError(String cause) {
+        String why = directory.describeFailure(cause);
         LOG.error("this node's part in the raft group is over: {}", why);
         proposals.abandon(why);
-        tellLeadership();
+        notifyLeadershipChange();
         events.execute(() -> onFatal.accept(why));
     }
 
     @Override
     public boolean isLeading() {
-        return !closed.get() && (leadership.isProven() || forced.isValid());
+        return !closed.get() && (leadership.hasValidLease() || forced.isValid());
     }
 
     @Override
@@ -287,7 +288,7 @@ public final class RaftGroup implements Group {
     @Override
     public GroupStatus status() {
         boolean leading = isLeading();
-        boolean proven = leadership.isProven();
+        boolean proven = leadership.hasValidLease();
         boolean isForced = forced.isValid();
         boolean alive = !closed.get() && fatal == null && node.isAlive();
         String leader = alive ? node.leader() : null;
@@ -308,10 +309,10 @@ public final class RaftGroup implements Group {
 
     /** Returns the leader's announced HTTP address. Until then, assumes that the leader uses this node's HTTP port. */
     private @Nullable InstanceKey leaderHttp(@Nullable String leader) {
-        LeaderNote.Announced heard = machine.announced();
+        LeaderNote.Announced announced = machine.announced();
         InstanceKey own = announcement.http();
-        if (leader != null && heard != null && heard.leader().equals(leader)) {
-            return heard.http();
+        if (leader != null && announced != null && announced.leader().equals(leader)) {
+            return announced.http();
         }
         return leader == null || own == null ? null : usualHttp(leader, own);
     }
@@ -328,13 +329,13 @@ public final class RaftGroup implements Group {
 
     @Override
     public List<Member> members() {
-        return known.list(status().leader());
+        return knownMembers.list(status().leader());
     }
 
     @Override
     public GroupReport look() {
         GroupReport report = port.look(members.all());
-        Map<InstanceKey, PeerAbout> about = new HashMap<>(known.about());
+        Map<InstanceKey, PeerAbout> about = new HashMap<>(knownMembers.about());
         about.put(members.self(), PeerAbout.own(forced.isValid()));
         return new GroupReport(members.all(), report.nodes(), status().leaderHttp(), about);
     }
@@ -374,7 +375,7 @@ public final class RaftGroup implements Group {
         entry.close();
         node.close();
         sender.close(Duration.ZERO);
-        tellLeadership();
+        notifyLeadershipChange();
         events.close(CLOSE);
         directory.close();
     }

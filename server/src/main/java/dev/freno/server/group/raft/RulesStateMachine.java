@@ -73,7 +73,7 @@ public class RulesStateMachine extends BaseStateMachine {
     private final Leadership leadership;
     private final GroupListener listener;
     private final Executor events;
-    private final Consumer<String> onDeath;
+    private final Consumer<String> onFatalError;
     private final @Nullable InstanceKey http;
     private final Moments moments;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
@@ -88,7 +88,7 @@ public class RulesStateMachine extends BaseStateMachine {
 
     private volatile LeaderNote.@Nullable Announced announced;
     private volatile boolean unsaved;
-    private final AtomicBoolean telling = new AtomicBoolean();
+    private final AtomicBoolean isNotificationPending = new AtomicBoolean();
 
     /** The raft term whose leader has released its lease, or {@link #NO_TERM}. */
     private long releasedTerm = NO_TERM;
@@ -101,52 +101,52 @@ public class RulesStateMachine extends BaseStateMachine {
     /**
      * Creates a state machine without rules.
      *
-     * @param onDeath receives the reason for a fatal raft error; called while Ratis holds its locks
+     * @param onFatalError receives the reason for a fatal raft error; called while Ratis holds its locks
      */
     RulesStateMachine(
             DataDirectory directory,
             Leadership leadership,
             GroupListener listener,
             Executor events,
-            Consumer<String> onDeath,
+            Consumer<String> onFatalError,
             @Nullable InstanceKey http,
             Moments moments) {
         this.directory = directory;
         this.leadership = leadership;
         this.listener = listener;
         this.events = events;
-        this.onDeath = onDeath;
+        this.onFatalError = onFatalError;
         this.http = http;
         this.moments = moments;
     }
 
-    /** Returns the rules that were in force at the last {@link #lookAtClock}. */
+    /** Returns the rules that were in force at the last {@link #refreshActiveRules}. */
     Rules rules() {
         return inForce;
     }
 
     /** Returns all stored rules, including expired ones. */
-    Rules kept() {
+    Rules storedRules() {
         return kept;
     }
 
     /**
      * Recomputes which rules are in force, and notifies the listener of changes. Call periodically, as rules expire.
      */
-    synchronized void lookAtClock() {
+    synchronized void refreshActiveRules() {
         Rules newest = logged;
         Rules now = (newest == null ? kept : newest).activeAt(moments.now().epochMillis());
         if (!now.equals(inForce)) {
             inForce = now;
-            tellRules();
+            notifyRulesChanged();
         }
     }
 
     /** Notifies the listener that the rules have changed. Changes are coalesced while the listener is busy. */
-    private void tellRules() {
-        if (!telling.getAndSet(true)) {
+    private void notifyRulesChanged() {
+        if (!isNotificationPending.getAndSet(true)) {
             events.execute(() -> {
-                telling.set(false);
+                isNotificationPending.set(false);
                 listener.rulesChanged(inForce);
             });
         }
@@ -188,24 +188,24 @@ public class RulesStateMachine extends BaseStateMachine {
         storage.init(raftStorage);
         if (found != null) {
             load(found);
-            publish(found, store.fileOf(found));
+            registerSnapshot(found, store.fileOf(found));
         }
         if (leadership.mayBeForced()) {
             // Without a leader, Ratis does not apply the entries after the snapshot, so read them from the files.
             logged = StoredGroup.rules(directory.group()).rules();
-            lookAtClock();
+            refreshActiveRules();
         }
     }
 
     /** Discards the rules that were read from uncommitted log entries, now that the group has a leader. */
-    private void foundLeader() {
+    private void discardUncommittedRules() {
         logged = null;
-        lookAtClock();
+        refreshActiveRules();
     }
 
     private void load(RulesSnapshot snapshot) {
         kept = snapshot.rules();
-        lookAtClock();
+        refreshActiveRules();
         announced = snapshot.announced();
         releasedTerm = NO_TERM;
         setLastAppliedTermIndex(TermIndex.valueOf(snapshot.term(), snapshot.index()));
@@ -221,7 +221,7 @@ public class RulesStateMachine extends BaseStateMachine {
      * Registers this snapshot with Ratis as the latest. If a crash left the snapshot without its MD5 file, Ratis would
      * otherwise pick an older snapshot and apply entries twice.
      */
-    private void publish(RulesSnapshot snapshot, Path file) {
+    private void registerSnapshot(RulesSnapshot snapshot, Path file) {
         MD5Hash md5 = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
         TermIndex at = TermIndex.valueOf(snapshot.term(), snapshot.index());
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, md5), at));
@@ -246,7 +246,7 @@ public class RulesStateMachine extends BaseStateMachine {
                             },
                             IOException.class);
         } catch (IOException e) {
-            onDeath.accept("cannot use the snapshot that the leader has sent: " + e.getMessage());
+            onFatalError.accept("cannot use the snapshot that the leader has sent: " + e.getMessage());
             throw e;
         }
     }
@@ -291,14 +291,14 @@ public class RulesStateMachine extends BaseStateMachine {
         } catch (UnreadableException | RuntimeException e) {
             // Stop, because skipping the entry would make this node's rules diverge from the other nodes'.
             String why = "cannot apply entry " + entry.getIndex() + " of the log: " + e.getMessage();
-            onDeath.accept(why);
+            onFatalError.accept(why);
             throw new IllegalStateException(why, e);
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         unsaved = true;
         if (change.rules() != kept) {
             kept = change.rules();
-            lookAtClock();
+            refreshActiveRules();
         }
         return CompletableFuture.completedFuture(
                 change.refusal() == null ? Message.EMPTY : Message.valueOf(change.refusal()));
@@ -321,7 +321,7 @@ public class RulesStateMachine extends BaseStateMachine {
                     case RaftPeerClient.FORMAT ->
                         Message.valueOf(RuleCommandCodec.VERSION + " " + RulesSnapshot.VERSION);
                     case RaftPeerClient.ABOUT ->
-                        Message.valueOf(PeerAbout.tell(moments.now().epochMillis(), leadership.isForced()));
+                        Message.valueOf(PeerAbout.formatReply(moments.now().epochMillis(), leadership.isForced()));
                     case RaftPeerClient.RULES ->
                         Message.valueOf(ByteString.copyFrom(snapshot().encode()));
                     case String transfer
@@ -348,7 +348,7 @@ public class RulesStateMachine extends BaseStateMachine {
         try {
             Path target =
                     storage.getSnapshotFile(snapshot.term(), snapshot.index()).toPath();
-            publish(snapshot, new SnapshotStore(parent(target)).write(snapshot));
+            registerSnapshot(snapshot, new SnapshotStore(parent(target)).write(snapshot));
         } catch (IOException | RuntimeException e) {
             nextSnapshotFrom = snapshot.index() + ENTRIES_BEFORE_RETRY;
             LOG.warn("cannot write a snapshot, so the log grows: {}. Look at the disk of the data directory", e, e);
@@ -376,9 +376,9 @@ public class RulesStateMachine extends BaseStateMachine {
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
         if (self.getPeerId().equals(leader)) {
-            leadership.elected();
+            leadership.recordElection();
         } else {
-            foundLeader();
+            discardUncommittedRules();
         }
     }
 
@@ -388,22 +388,22 @@ public class RulesStateMachine extends BaseStateMachine {
      */
     @Override
     public void notifyLeaderReady() {
-        foundLeader();
-        leadership.beganToLead(getLastAppliedTermIndex().getTerm() == releasedTerm);
+        discardUncommittedRules();
+        leadership.onLeaderReady(getLastAppliedTermIndex().getTerm() == releasedTerm);
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        leadership.ceasedToLead();
+        leadership.onLeadershipLost();
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-        onDeath.accept("the log cannot be written: " + cause);
+        onFatalError.accept("the log cannot be written: " + cause);
     }
 
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
-        onDeath.accept("the raft server shut down");
+        onFatalError.accept("the raft server shut down");
     }
 }

@@ -23,7 +23,7 @@ final class SteadyClock {
     private boolean isSeen;
 
     /** Returns how far the wall clock has jumped since the previous call, or zero if it has not jumped. */
-    Duration look(Moment now) {
+    Duration detectJump(Moment now) {
         long ahead = now.epochMillis() - now.nanos() / 1_000_000;
         Duration set = Duration.ofMillis(isSeen ? ahead - aheadMillis : 0);
         boolean isSet = set.abs().compareTo(STEP) >= 0;

@@ -70,7 +70,7 @@ final class BackendAnswersIT {
     void leader_whenTheAnswerToARenewalIsLost_leadsOn() throws Exception {
         try (AnswerLoss network = new AnswerLoss(fixture.server.port());
                 CapturedLog log = new CapturedLog(Election.class);
-                CapturedLog failures = new CapturedLog(BackendFailure.class)) {
+                CapturedLog failures = new CapturedLog(BackendErrors.class)) {
             MySqlGroup leader = open(network.port()).group();
             awaitLeading(leader);
             for (int i = 0; !failures.lines().toString().contains("over: the lease"); i++) {

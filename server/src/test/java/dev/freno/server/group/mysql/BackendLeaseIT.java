@@ -265,7 +265,7 @@ final class BackendLeaseIT {
     @Test
     void node_withoutTheTableOfHealth_leadsAllTheSameAndSaysSoOnce() throws Exception {
         fixture.execute("drop table %s.service_health");
-        try (CapturedLog log = new CapturedLog(HealthList.class)) {
+        try (CapturedLog log = new CapturedLog(HeartbeatTable.class)) {
             MySqlGroup one = open("127.0.0.1:1").group();
             awaitLeading(one);
             assertThat(submit(one, throttle("a"))).isEqualTo(new CommandResult.Committed());
@@ -283,7 +283,7 @@ final class BackendLeaseIT {
     /** D23: A name that the table cannot hold made a group without a leader, or two groups one. */
     @Test
     void node_whoseDomainDoesNotFit_neverLeadsAndWritesNothing() throws Exception {
-        try (CapturedLog log = new CapturedLog(BackendFailure.class)) {
+        try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup one = fixture.open(
                             new GroupMember("127.0.0.1:1", "x".repeat(33), ""), new RecordingListener(), moments)
                     .group();

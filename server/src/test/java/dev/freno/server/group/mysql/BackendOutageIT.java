@@ -93,7 +93,7 @@ final class BackendOutageIT {
 
     @Test
     void node_whoseBackendIsKilledAndStartedAgain_leadsAgainWithItsRules() throws Exception {
-        try (CapturedLog log = new CapturedLog(BackendFailure.class)) {
+        try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup node = leader();
             assertThat(throttle(node, "a")).isEqualTo(new CommandResult.Committed());
             lab.killPrimary();
@@ -131,7 +131,7 @@ final class BackendOutageIT {
 
     @Test
     void node_whoseBackendIsReadOnlyForAWhile_doesNotLeadMeanwhileAndKeepsItsRules() throws Exception {
-        try (CapturedLog log = new CapturedLog(BackendFailure.class)) {
+        try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup node = leader();
             assertThat(throttle(node, "a")).isEqualTo(new CommandResult.Committed());
             fixture.server.execute("set global read_only = 1");
@@ -194,7 +194,7 @@ final class BackendOutageIT {
     @Test
     void node_startedBeforeItsSchema_saysWhatIsMissingAndLeadsWhenItIsThere() throws Exception {
         fixture.server.execute("drop database " + fixture.schema);
-        try (CapturedLog log = new CapturedLog(BackendFailure.class)) {
+        try (CapturedLog log = new CapturedLog(BackendErrors.class)) {
             MySqlGroup node = open();
             eventually("it tells", SOON, () -> log.lines().size() >= 3);
             assertThat(node.isLeading()).isFalse();

@@ -253,8 +253,8 @@ final class BackendRulesIT {
     }
 
     private void purge(BackendFixture fixture, Purge purge) throws SQLException {
-        Link link =
-                new Link(new Backend(fixture.settings(fixture.server.port(), false), moments), Duration.ofSeconds(10));
+        BackendConnection link = new BackendConnection(
+                new Backend(fixture.settings(fixture.server.port(), false), moments), Duration.ofSeconds(10));
         link.run(open -> {
             purge.run(open);
             return true;

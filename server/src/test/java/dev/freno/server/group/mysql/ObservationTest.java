@@ -20,44 +20,44 @@ class ObservationTest {
 
     @Test
     void mayTake_whenTheBackendSaysExpiredAtFirstSight_isFalseUntilItWasWatchedForALease() {
-        observation.saw(EXPIRED, SECOND);
+        observation.recordRow(EXPIRED, SECOND);
         assertThat(observation.mayTake(6 * SECOND - 1)).isFalse();
         assertThat(observation.mayTake(6 * SECOND)).isTrue();
     }
 
     @Test
     void mayTake_whenTheBackendSaysLive_isFalseHoweverLongItWasWatched() {
-        observation.saw(LIVE, 0);
-        observation.saw(LIVE, 100 * SECOND);
+        observation.recordRow(LIVE, 0);
+        observation.recordRow(LIVE, 100 * SECOND);
         assertThat(observation.mayTake(100 * SECOND)).isFalse();
     }
 
     @Test
     void mayTake_whenItExpiresWhileWatched_countsFromTheFirstSightOfThatRenewal() {
-        observation.saw(LIVE, SECOND);
-        observation.saw(EXPIRED, 7 * SECOND);
+        observation.recordRow(LIVE, SECOND);
+        observation.recordRow(EXPIRED, 7 * SECOND);
         assertThat(observation.mayTake(7 * SECOND)).isTrue();
     }
 
     @Test
     void mayTake_whenItWasRenewedOrTakenMeanwhile_beginsAnew() {
-        observation.saw(EXPIRED, 0);
-        observation.saw(new LeaseRow("a:1", "2026-01-01 00:00:11", true), 4 * SECOND);
+        observation.recordRow(EXPIRED, 0);
+        observation.recordRow(new LeaseRow("a:1", "2026-01-01 00:00:11", true), 4 * SECOND);
         assertThat(observation.mayTake(8 * SECOND)).isFalse();
-        observation.saw(new LeaseRow("b:1", "2026-01-01 00:00:11", true), 8 * SECOND);
+        observation.recordRow(new LeaseRow("b:1", "2026-01-01 00:00:11", true), 8 * SECOND);
         assertThat(observation.mayTake(12 * SECOND)).isFalse();
         assertThat(observation.mayTake(13 * SECOND)).isTrue();
     }
 
     @Test
     void mayTake_whenItWasReleased_isTrueAtOnce() {
-        observation.saw(new LeaseRow("", "1970-01-01 00:00:01", true), 0);
+        observation.recordRow(new LeaseRow("", "1970-01-01 00:00:01", true), 0);
         assertThat(observation.mayTake(0)).isTrue();
     }
 
     @Test
     void mayTake_afterForget_isFalse() {
-        observation.saw(EXPIRED, 0);
+        observation.recordRow(EXPIRED, 0);
         observation.forget();
         assertThat(observation.mayTake(100 * SECOND)).isFalse();
     }

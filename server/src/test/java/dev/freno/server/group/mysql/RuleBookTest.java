@@ -22,30 +22,32 @@ class RuleBookTest {
 
     @Test
     void after_whenOnlyTheRatioIsGiven_keepsTheExpiryOfTheRow() {
-        assertThat(RuleBook.after(row(9_000, 0.5), throttle(0.25, null))).isEqualTo(row(9_000, 0.25));
+        assertThat(RuleBook.applyToRow(row(9_000, 0.5), throttle(0.25, null))).isEqualTo(row(9_000, 0.25));
     }
 
     /** D21: A TTL alone lost the ratio on other nodes. */
     @Test
     void after_whenOnlyTheExpiryIsGiven_keepsTheRatioOfTheRow() {
-        assertThat(RuleBook.after(row(9_000, 0.5), throttle(null, new Expiry(7_001))))
+        assertThat(RuleBook.applyToRow(row(9_000, 0.5), throttle(null, new Expiry(7_001))))
                 .isEqualTo(row(8_000, 0.5));
     }
 
     @Test
     void after_whenTheRowHasEnded_keepsNothingOfIt() {
-        assertThat(RuleBook.after(row(5_000, 0.5), throttle(null, null))).isEqualTo(row(61_000, 1.0));
+        assertThat(RuleBook.applyToRow(row(5_000, 0.5), throttle(null, null))).isEqualTo(row(61_000, 1.0));
     }
 
     @Test
     void flaw_whenItCannotBeARow_tellsWhy() {
-        assertThat(RuleBook.flaw(new ThrottleApp("a/b", null, 1.0, null, Expiry.NEVER, RuleOrigin.at(0))))
+        assertThat(RuleBook.findRefusalReason(new ThrottleApp("a/b", null, 1.0, null, Expiry.NEVER, RuleOrigin.at(0))))
                 .contains("slash");
-        assertThat(RuleBook.flaw(new SkipHost("h", Expiry.NEVER, RuleOrigin.at(0))))
+        assertThat(RuleBook.findRefusalReason(new SkipHost("h", Expiry.NEVER, RuleOrigin.at(0))))
                 .contains("for ever");
-        assertThat(RuleBook.flaw(new SkipHost("h".repeat(RuleBook.MAX_NAME + 1), new Expiry(0), RuleOrigin.at(0))))
+        assertThat(RuleBook.findRefusalReason(
+                        new SkipHost("h".repeat(RuleBook.MAX_NAME + 1), new Expiry(0), RuleOrigin.at(0))))
                 .contains("513");
-        assertThat(RuleBook.flaw(new SkipHost("h".repeat(RuleBook.MAX_NAME), new Expiry(0), RuleOrigin.at(0))))
+        assertThat(RuleBook.findRefusalReason(
+                        new SkipHost("h".repeat(RuleBook.MAX_NAME), new Expiry(0), RuleOrigin.at(0))))
                 .isNull();
     }
 }

@@ -16,11 +16,11 @@ class RuleTableTest {
     private static final Expiry SOON = new Expiry(9_000);
 
     private static Optional<Rule> rule(RuleTable table, String key, Expiry expiry) {
-        return table.rule(key, 0.5, expiry, ORIGIN);
+        return table.toRule(key, 0.5, expiry, ORIGIN);
     }
 
     private static Expiry whole(Expiry expiry) {
-        return RuleTable.whole(new SkippedHost("h", expiry, ORIGIN)).expiry();
+        return RuleTable.roundToSeconds(new SkippedHost("h", expiry, ORIGIN)).expiry();
     }
 
     @Test

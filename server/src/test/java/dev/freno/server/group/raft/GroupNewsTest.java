@@ -34,7 +34,7 @@ final class GroupNewsTest {
             () -> isLeading);
 
     private void look(long seconds) {
-        news.look(new Moment(seconds * 1_000_000_000, 0));
+        news.notifyChanges(new Moment(seconds * 1_000_000_000, 0));
     }
 
     /** No webhook reported a dead node if its leader had lost and regained leadership within a minute. */

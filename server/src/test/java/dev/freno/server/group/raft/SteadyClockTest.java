@@ -16,13 +16,13 @@ final class SteadyClockTest {
     @Test
     void look_whenTheClockIsSet_saysByHowMuchAndIsNotSteadyForAnHour() {
         assertThat(clock.isSteady(at(Duration.ofHours(9), Duration.ofHours(9)))).isFalse();
-        assertThat(clock.look(at(Duration.ZERO, Duration.ofHours(5)))).isZero();
-        assertThat(clock.look(at(Duration.ofHours(1), Duration.ofHours(6).plusMillis(900))))
+        assertThat(clock.detectJump(at(Duration.ZERO, Duration.ofHours(5)))).isZero();
+        assertThat(clock.detectJump(at(Duration.ofHours(1), Duration.ofHours(6).plusMillis(900))))
                 .as("a correction")
                 .isZero();
         assertThat(clock.isSteady(at(Duration.ofHours(1), Duration.ofHours(6)))).isTrue();
 
-        assertThat(clock.look(at(Duration.ofHours(1), Duration.ofHours(4))))
+        assertThat(clock.detectJump(at(Duration.ofHours(1), Duration.ofHours(4))))
                 .isEqualTo(Duration.ofHours(-2).minusMillis(900));
 
         assertThat(clock.isSteady(at(Duration.ofMinutes(119), Duration.ofHours(5))))

@@ -33,7 +33,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String STORAGE = "raft";
 
     /** The free bytes below which the disk counts as full: enough for several log segments and a snapshot. */
-    private static final long ROOM = 4 << 20;
+    private static final long MIN_FREE_BYTES = 4 << 20;
 
     /**
      * A marker file that exists while this node is not yet a voter. It records whether the node rejoins automatically.
@@ -89,7 +89,7 @@ public final class DataDirectory implements AutoCloseable {
                     StandardOpenOption.WRITE);
             DataDirectory directory = new DataDirectory(path, channel);
             try {
-                directory.hold();
+                directory.acquireLock();
                 return directory;
             } catch (IOException | GroupStartException e) {
                 directory.close();
@@ -106,7 +106,7 @@ public final class DataDirectory implements AutoCloseable {
                 configured.resolve(STORAGE).resolve(Membership.GROUP.getUuid().toString()));
     }
 
-    private void hold() throws IOException, GroupStartException {
+    private void acquireLock() throws IOException, GroupStartException {
         ByteBuffer pid = ByteBuffer.allocate(20);
         if (tryLock() == null) {
             int length = Math.max(0, lock.read(pid, 0));
@@ -141,11 +141,11 @@ public final class DataDirectory implements AutoCloseable {
      * Returns a warning, without a final period, if the data directory's disk is full or the directory is gone;
      * otherwise null.
      */
-    public @Nullable String shortage() {
+    public @Nullable String diskSpaceWarning() {
         long free =
                 // A FileStore would need the mount point, which is not visible in a chroot.
                 path.toFile().getUsableSpace();
-        if (free >= ROOM) {
+        if (free >= MIN_FREE_BYTES) {
             return null;
         }
         return Files.isDirectory(path)
@@ -155,8 +155,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Adds the data directory's path, and a full disk if that applies, to the message of a fatal raft error. */
-    public String failure(String cause) {
-        String shortage = shortage();
+    public String describeFailure(String cause) {
+        String shortage = diskSpaceWarning();
         return shortage == null ? cause + " (data directory " + path + ")" : shortage + " (" + cause + ")";
     }
 
@@ -175,7 +175,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Deletes this node's raft data. Safe only for a node that is confirmed not to be a member of the group. */
-    public void forgetGroup() throws IOException {
+    public void deleteGroup() throws IOException {
         FileUtils.deleteFully(group());
     }
 
@@ -195,8 +195,8 @@ public final class DataDirectory implements AutoCloseable {
         move(groupOfOne(), group());
     }
 
-    public void forgetGroupOfOne() throws IOException {
-        forget(groupOfOne());
+    public void deleteGroupOfOne() throws IOException {
+        deleteGroupDirectory(groupOfOne());
     }
 
     /** Returns the directory with the old name's raft data, between {@link #beginRenaming} and {@link #endRenaming}. */
@@ -222,7 +222,7 @@ public final class DataDirectory implements AutoCloseable {
             }
         }
         sync(storage());
-        forget(renamed());
+        deleteGroupDirectory(renamed());
     }
 
     /**
@@ -230,14 +230,14 @@ public final class DataDirectory implements AutoCloseable {
      * {@link #endRenaming}.
      */
     public void undoRenaming() throws IOException {
-        forgetGroup();
+        deleteGroup();
         move(renamed(), group());
     }
 
     /**
      * Deletes a group's directory, renaming it first so that an interrupted deletion is not mistaken for valid data.
      */
-    private void forget(Path group) throws IOException {
+    private void deleteGroupDirectory(Path group) throws IOException {
         Path forgotten = group.resolveSibling(group.getFileName() + ".old");
         FileUtils.deleteFully(forgotten);
         move(group, forgotten);
@@ -260,11 +260,11 @@ public final class DataDirectory implements AutoCloseable {
         return isJoining() && Files.readString(path.resolve(JOINING_FILE)).startsWith(RETURNS);
     }
 
-    public void noteJoining(boolean returns) throws IOException {
+    public void markJoining(boolean returns) throws IOException {
         write(path, JOINING_FILE, ((returns ? RETURNS : WAITS) + "\n").getBytes(StandardCharsets.US_ASCII));
     }
 
-    public void noteJoined() throws IOException {
+    public void markJoined() throws IOException {
         Files.deleteIfExists(path.resolve(JOINING_FILE));
     }
 

@@ -50,7 +50,8 @@ public final class LogFiles {
             for (Path file : files) {
                 Matcher name = NAME.matcher(file.getFileName().toString());
                 if (name.matches() && Files.size(file) > 0) {
-                    log.segments.add(name.group(3) == null ? closed(file, name) : open(file, name));
+                    log.segments.add(
+                            name.group(3) == null ? examineClosedSegment(file, name) : examineOpenSegment(file, name));
                 }
             }
         }
@@ -58,7 +59,7 @@ public final class LogFiles {
         return log;
     }
 
-    private static Segment closed(Path file, Matcher name) throws IOException {
+    private static Segment examineClosedSegment(Path file, Matcher name) throws IOException {
         long start = Long.parseLong(name.group(1));
         long end = Long.parseLong(name.group(2));
         SegmentBytes bytes = new SegmentBytes(Files.readAllBytes(file));
@@ -68,19 +69,19 @@ public final class LogFiles {
         return new Segment(file, start, end);
     }
 
-    private static Segment open(Path file, Matcher name) throws IOException {
+    private static Segment examineOpenSegment(Path file, Matcher name) throws IOException {
         long start = Long.parseLong(name.group(3));
         SegmentBytes bytes = new SegmentBytes(Files.readAllBytes(file));
         if (!bytes.isClean()) {
             if (!bytes.hasHeader() || bytes.hasIntactEntryAfterDamage()) {
                 throw damaged(file, bytes);
             }
-            cutOff(file, bytes);
+            truncateTornWrite(file, bytes);
         }
         return new Segment(file, start, start + bytes.entryCount() - 1);
     }
 
-    private static void cutOff(Path file, SegmentBytes bytes) throws IOException {
+    private static void truncateTornWrite(Path file, SegmentBytes bytes) throws IOException {
         LOG.warn(
                 "the last write to {} was torn after {} entries, before anybody was told of it: cutting off what follows"
                         + " byte {}",
@@ -101,9 +102,10 @@ public final class LogFiles {
     }
 
     /**
-     * Returns the index from which the log is contiguous up to its end; {@link #last} + 1 if the log has no entries.
+     * Returns the index from which the log is contiguous up to its end; {@link #lastIndex} + 1 if the log has no
+     * entries.
      */
-    long first() {
+    long firstIndex() {
         int i = segments.size() - 1;
         while (i > 0 && segments.get(i - 1).end() + 1 == segments.get(i).start()) {
             i--;
@@ -112,7 +114,7 @@ public final class LogFiles {
     }
 
     /** Returns the index of the last log entry, or -1 if there is none. */
-    long last() {
+    long lastIndex() {
         return segments.isEmpty() ? -1 : segments.getLast().end();
     }
 
@@ -122,14 +124,14 @@ public final class LogFiles {
 
     /** Returns whether the log contains every entry after {@code afterIndex}, up to and including {@code upToIndex}. */
     boolean covers(long afterIndex, long upToIndex) {
-        return upToIndex <= afterIndex || (!isEmpty() && first() <= afterIndex + 1 && upToIndex <= last());
+        return upToIndex <= afterIndex || (!isEmpty() && firstIndex() <= afterIndex + 1 && upToIndex <= lastIndex());
     }
 
     /** Reads all log entries after the last gap in the log. */
     List<LogEntryProto> entries() throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         for (Segment segment : segments) {
-            if (segment.start() >= first()) {
+            if (segment.start() >= firstIndex()) {
                 entries.addAll(new SegmentBytes(Files.readAllBytes(segment.file())).entries());
             }
         }
@@ -141,7 +143,7 @@ public final class LogFiles {
      * newest obsolete segment first, and Ratis cannot open a log with a gap.
      */
     void deleteBeforeHole() throws IOException {
-        long first = first();
+        long first = firstIndex();
         for (Segment segment : segments) {
             if (segment.start() < first) {
                 LOG.warn("deleting {}, left behind by an interrupted purge of the log", segment.file());

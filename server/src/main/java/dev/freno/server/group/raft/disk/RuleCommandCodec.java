@@ -94,13 +94,13 @@ public final class RuleCommandCodec {
             case UnexemptApp end -> writeApp(UNEXEMPT, end.app(), end.store(), null, end.origin(), out);
             case SkipHost skip -> {
                 out.writeByte(SKIP);
-                out.writeUTF(name("host", skip.host()));
+                out.writeUTF(validateName("host", skip.host()));
                 out.writeLong(skip.expiry().epochMillis());
                 StoredBytes.writeOrigin(skip.origin(), out);
             }
             case RecoverHost recover -> {
                 out.writeByte(RECOVER);
-                out.writeUTF(name("host", recover.host()));
+                out.writeUTF(validateName("host", recover.host()));
                 StoredBytes.writeOrigin(recover.origin(), out);
             }
             case DropExpired drop -> {
@@ -135,7 +135,7 @@ public final class RuleCommandCodec {
                 | (throttle.ratio() == null ? 0 : HAS_RATIO)
                 | (throttle.expiry() == null ? 0 : HAS_EXPIRY));
         if (scope != null) {
-            out.writeUTF(name("store", scope));
+            out.writeUTF(validateName("store", scope));
         }
         if (throttle.ratio() != null) {
             out.writeDouble(throttle.ratio());
@@ -173,8 +173,9 @@ public final class RuleCommandCodec {
             case EXEMPT ->
                 new ExemptApp(app(in.readUTF()), readStore(in), new Expiry(in.readLong()), readOrigin(version, in));
             case UNEXEMPT -> new UnexemptApp(app(in.readUTF()), readStore(in), readOrigin(version, in));
-            case SKIP -> new SkipHost(name("host", in.readUTF()), new Expiry(in.readLong()), readOrigin(version, in));
-            case RECOVER -> new RecoverHost(name("host", in.readUTF()), readOrigin(version, in));
+            case SKIP ->
+                new SkipHost(validateName("host", in.readUTF()), new Expiry(in.readLong()), readOrigin(version, in));
+            case RECOVER -> new RecoverHost(validateName("host", in.readUTF()), readOrigin(version, in));
             case DROP_EXPIRED -> new DropExpired(in.readLong());
             default ->
                 throw new UnreadableException.OtherVersion(
@@ -185,7 +186,7 @@ public final class RuleCommandCodec {
     private static ThrottleApp readThrottle(int version, DataInputStream in) throws IOException {
         String app = app(in.readUTF());
         int present = StoredBytes.readPresent(in, HAS_STORE | HAS_RATIO | HAS_EXPIRY);
-        Scope scope = Scope.parse((present & HAS_STORE) == 0 ? null : name("store", in.readUTF()));
+        Scope scope = Scope.parse((present & HAS_STORE) == 0 ? null : validateName("store", in.readUTF()));
         Double ratio = (present & HAS_RATIO) == 0 ? null : in.readDouble();
         Expiry expiry = (present & HAS_EXPIRY) == 0 ? null : new Expiry(in.readLong());
         Expiry byDefault = new Expiry(in.readLong());
@@ -214,14 +215,14 @@ public final class RuleCommandCodec {
         if (app.indexOf('/') >= 0) {
             throw new IllegalArgumentException("an app name has no '/'");
         }
-        return name("app", app);
+        return validateName("app", app);
     }
 
     private static @Nullable String store(@Nullable String store) {
-        return store == null ? null : name("store", store);
+        return store == null ? null : validateName("store", store);
     }
 
-    private static String name(String what, String name) {
+    private static String validateName(String what, String name) {
         if (name.length() > MAX_NAME) {
             throw new IllegalArgumentException(
                     "the name of the " + what + " has " + name.length() + " characters, more than " + MAX_NAME);

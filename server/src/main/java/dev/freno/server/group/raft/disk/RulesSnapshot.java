@@ -69,7 +69,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
                 .array();
         byte[] content = StoredBytes.write(out -> {
             out.write(magicAndVersion);
-            out.writeInt(check(magicAndVersion));
+            out.writeInt(headerChecksum(magicAndVersion));
             out.writeLong(term);
             out.writeLong(index);
             write(rules.throttles(), out);
@@ -114,7 +114,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
         if (bytes.length < HEADER_LENGTH || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
             throw new UnreadableException("it does not begin as a snapshot does");
         }
-        if (ByteBuffer.wrap(bytes).getInt(CHECK_AT) != check(Arrays.copyOf(bytes, CHECK_AT))) {
+        if (ByteBuffer.wrap(bytes).getInt(CHECK_AT) != headerChecksum(Arrays.copyOf(bytes, CHECK_AT))) {
             throw new UnreadableException("its head is damaged");
         }
         int version = ByteBuffer.wrap(bytes).getInt(VERSION_AT);
@@ -163,7 +163,7 @@ public record RulesSnapshot(long term, long index, Rules rules, LeaderNote.@Null
         return version <= WITHOUT_ORIGINS ? RuleOrigin.UNKNOWN : StoredBytes.readOrigin(in);
     }
 
-    private static int check(byte[] magicAndVersion) {
+    private static int headerChecksum(byte[] magicAndVersion) {
         CRC32C crc = new CRC32C();
         crc.update(magicAndVersion);
         return (int) crc.getValue();

@@ -26,7 +26,7 @@ public record SnapshotStore(Path directory) {
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
     private static final String CORRUPT = ".corrupt";
 
-    private record Named(Path file, long term, long index) {}
+    private record SnapshotFile(Path file, long term, long index) {}
 
     /** Writes a snapshot atomically and durably: after a crash, the file is either complete or absent. */
     public Path write(RulesSnapshot snapshot) throws IOException {
@@ -45,7 +45,7 @@ public record SnapshotStore(Path directory) {
      * Returns the term and index in the newest snapshot's file name, even if it is damaged; index −1 if there is none.
      */
     TermIndex newestEntry() throws IOException {
-        return list().stream()
+        return listNewestFirst().stream()
                 .findFirst()
                 .map(newest -> TermIndex.valueOf(newest.term(), newest.index()))
                 .orElse(TermIndex.valueOf(0, -1));
@@ -55,11 +55,11 @@ public record SnapshotStore(Path directory) {
      * Syncs and reads the newest snapshot, which must be intact. Ratis does not fsync the snapshots that it installs.
      */
     public RulesSnapshot newest() throws IOException {
-        List<Named> newestFirst = list();
+        List<SnapshotFile> newestFirst = listNewestFirst();
         if (newestFirst.isEmpty()) {
             throw new StoredStateException("there is no snapshot in " + directory);
         }
-        Named newest = newestFirst.getFirst();
+        SnapshotFile newest = newestFirst.getFirst();
         DataDirectory.sync(newest.file());
         DataDirectory.sync(directory);
         DataDirectory.sync(directory.resolve("..")); // Ratis has renamed the directory, so sync its parent too.
@@ -73,41 +73,43 @@ public record SnapshotStore(Path directory) {
      * @throws StoredStateException if acknowledged rules would be lost
      */
     public @Nullable RulesSnapshot restore(LogFiles log) throws IOException {
-        List<Named> newestFirst = list();
-        List<Named> damaged = new ArrayList<>();
+        List<SnapshotFile> newestFirst = listNewestFirst();
+        List<SnapshotFile> damaged = new ArrayList<>();
         RulesSnapshot found = null;
-        for (Named named : newestFirst) {
+        for (SnapshotFile candidate : newestFirst) {
             try {
-                found = read(named);
+                found = read(candidate);
                 break;
             } catch (UnreadableException.OtherVersion e) {
-                throw new StoredStateException("cannot read the snapshot " + named.file() + ": " + e.getMessage());
+                throw new StoredStateException("cannot read the snapshot " + candidate.file() + ": " + e.getMessage());
             } catch (UnreadableException e) {
-                LOG.warn("the snapshot {} is damaged: {}", named.file(), e.getMessage());
-                damaged.add(named);
+                LOG.warn("the snapshot {} is damaged: {}", candidate.file(), e.getMessage());
+                damaged.add(candidate);
             }
         }
 
         // The log must continue right after the intact snapshot, and reach at least the newest snapshot's index.
         long from = found == null ? -1 : found.index();
         long needed = newestFirst.isEmpty() ? -1 : newestFirst.getFirst().index();
-        if (!log.covers(from, needed) || (!log.isEmpty() && log.first() > from + 1)) {
+        if (!log.covers(from, needed) || (!log.isEmpty() && log.firstIndex() > from + 1)) {
             throw StoredStateException.damaged(
                     (damaged.isEmpty()
                                     ? "there is no snapshot in " + directory + " to begin with"
                                     : "the snapshot " + damaged.getFirst().file() + " is damaged")
                             + ", and the log does not make up for it: it "
-                            + (log.isEmpty() ? "is empty" : "has entries " + log.first() + " to " + log.last())
+                            + (log.isEmpty()
+                                    ? "is empty"
+                                    : "has entries " + log.firstIndex() + " to " + log.lastIndex())
                             + ", needed are those after " + from,
                     directory);
         }
 
         if (!damaged.isEmpty()) {
             deleteMatching("snapshot.*" + CORRUPT);
-            for (Named named : damaged) {
-                Path aside = named.file().resolveSibling(named.file().getFileName() + CORRUPT);
+            for (SnapshotFile candidate : damaged) {
+                Path aside = candidate.file().resolveSibling(candidate.file().getFileName() + CORRUPT);
                 LOG.warn("set the damaged snapshot aside as {}; the log makes up for it", aside);
-                Files.move(named.file(), aside, StandardCopyOption.ATOMIC_MOVE);
+                Files.move(candidate.file(), aside, StandardCopyOption.ATOMIC_MOVE);
             }
             DataDirectory.sync(directory);
         }
@@ -116,9 +118,9 @@ public record SnapshotStore(Path directory) {
         return found;
     }
 
-    private static RulesSnapshot read(Named named) throws IOException {
-        RulesSnapshot snapshot = RulesSnapshot.decode(Files.readAllBytes(named.file()));
-        if (snapshot.term() != named.term() || snapshot.index() != named.index()) {
+    private static RulesSnapshot read(SnapshotFile candidate) throws IOException {
+        RulesSnapshot snapshot = RulesSnapshot.decode(Files.readAllBytes(candidate.file()));
+        if (snapshot.term() != candidate.term() || snapshot.index() != candidate.index()) {
             throw new UnreadableException("it holds the state after entry " + snapshot.index() + " of term "
                     + snapshot.term() + ", which its name denies");
         }
@@ -133,17 +135,17 @@ public record SnapshotStore(Path directory) {
         }
     }
 
-    private List<Named> list() throws IOException {
-        List<Named> found = new ArrayList<>();
+    private List<SnapshotFile> listNewestFirst() throws IOException {
+        List<SnapshotFile> found = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot.*")) {
             for (Path file : files) {
                 Matcher name = NAME.matcher(file.getFileName().toString());
                 if (name.matches()) {
-                    found.add(new Named(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
+                    found.add(new SnapshotFile(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
                 }
             }
         }
-        found.sort(Comparator.comparingLong(Named::index).reversed());
+        found.sort(Comparator.comparingLong(SnapshotFile::index).reversed());
         return found;
     }
 }

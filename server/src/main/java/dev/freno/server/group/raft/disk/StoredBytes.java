@@ -67,9 +67,9 @@ final class StoredBytes {
      * Reads the bit mask of the optional fields that follow. An unknown bit is an error, as its field cannot be
      * skipped.
      */
-    static int readPresent(DataInputStream in, int known) throws IOException {
+    static int readPresent(DataInputStream in, int supportedBits) throws IOException {
         int present = in.readUnsignedByte();
-        if ((present & ~known) != 0) {
+        if ((present & ~supportedBits) != 0) {
             throw new UnreadableException("it has the unknown parts " + present);
         }
         return present;

@@ -65,7 +65,7 @@ public final class StoredGroup {
     public static long lastIndex(Path group) throws IOException {
         return Math.max(
                 lastInSnapshot(group).getIndex(),
-                LogFiles.examine(group.resolve("current")).last());
+                LogFiles.examine(group.resolve("current")).lastIndex());
     }
 
     /**

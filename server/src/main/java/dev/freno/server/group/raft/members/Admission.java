@@ -74,17 +74,17 @@ final class Admission {
                 .toList();
         seenEmpty.addAll(empty);
         if (seenEmpty.containsAll(configured.others())) {
-            return beginWithAll(report);
+            return bootstrapWithAllNodes(report);
         }
         if (report.hasMember()) {
             roundsOfMajority = 0;
-            return stepInto(report, empty);
+            return chooseStepIntoExistingGroup(report, empty);
         }
-        return wait(empty, report);
+        return awaitOrBootstrap(empty, report);
     }
 
     /** Bootstraps a group whose nodes are all new. No delay is needed if a majority requires every node anyway. */
-    private Step beginWithAll(GroupReport report) {
+    private Step bootstrapWithAllNodes(GroupReport report) {
         boolean atOnce =
                 report.hasMember() || configured.majority() == configured.all().size();
         return atOnce || ++roundsOfAll >= ROUNDS_TO_BE_SEEN
@@ -92,7 +92,7 @@ final class Admission {
                 : new Step.Await("the others to see, too, that all of " + configured + " are new");
     }
 
-    private Step stepInto(GroupReport report, List<InstanceKey> empty) {
+    private Step chooseStepIntoExistingGroup(GroupReport report, List<InstanceKey> empty) {
         GroupReport.Leader leader = report.leader();
         if (leader != null) {
             roundsOfFew = 0;
@@ -124,26 +124,27 @@ final class Admission {
         return new Step.Leave(leader);
     }
 
-    private Step wait(List<InstanceKey> empty, GroupReport report) {
+    private Step awaitOrBootstrap(List<InstanceKey> empty, GroupReport report) {
         List<InstanceKey> silent = configured.others().stream()
                 .filter(peer -> !empty.contains(peer))
                 .toList();
         if (empty.size() + 1 < configured.majority()) {
             roundsOfMajority = 0;
             return new Step.Await(silent + " to start: a group begins with a majority of its nodes at least"
-                    + reasons(silent, report));
+                    + describeUnreachable(silent, report));
         }
         if (++roundsOfMajority >= ROUNDS_FOR_SILENT) {
             return new Step.Begin("a majority of " + configured + " is new, and " + silent + " did not come");
         }
-        return new Step.Await(silent + " to start: they might have the group's data" + reasons(silent, report));
+        return new Step.Await(
+                silent + " to start: they might have the group's data" + describeUnreachable(silent, report));
     }
 
     /**
      * Lists why each node is unreachable. A running node may be unreachable too, for example over an untrusted
      * certificate.
      */
-    private static String reasons(List<InstanceKey> silent, GroupReport report) {
+    private static String describeUnreachable(List<InstanceKey> silent, GroupReport report) {
         List<String> reasons = new ArrayList<>();
         for (InstanceKey peer : silent) {
             if (report.nodes().get(peer) instanceof PeerState.Unreachable unreachable) {

@@ -34,15 +34,19 @@ final class AdmissionLoop implements AutoCloseable {
     private final DataDirectory directory;
     private final RaftNode node;
     private final RaftPeerClient port;
-    private final GroupOfOne before;
+    private final SingleNodeMigration before;
     private final Admission admission;
     private final Thread thread =
             Thread.ofPlatform().daemon().name("freno-raft-admission").unstarted(this::run);
     private volatile boolean closed;
-    private @Nullable String told;
+    private @Nullable String lastLogged;
 
     AdmissionLoop(
-            Membership configured, DataDirectory directory, RaftNode node, RaftPeerClient port, GroupOfOne before) {
+            Membership configured,
+            DataDirectory directory,
+            RaftNode node,
+            RaftPeerClient port,
+            SingleNodeMigration before) {
         this.configured = configured;
         this.directory = directory;
         this.node = node;
@@ -57,15 +61,15 @@ final class AdmissionLoop implements AutoCloseable {
 
     private void run() {
         try {
-            until(() -> node.takesPart() || hasEntered());
-            until(() -> !directory.isJoining() || hasJoined());
-            until(() -> !before.isSetAside() || hasBroughtRules());
+            retryUntil(() -> node.takesPart() || hasEntered());
+            retryUntil(() -> !directory.isJoining() || hasJoined());
+            retryUntil(() -> !before.isSetAside() || hasBroughtRules());
         } catch (InterruptedException closing) {
             LOG.debug("ended on the way into the group", closing);
         }
     }
 
-    private void until(CheckedSupplier<Boolean, IOException> isDone) throws InterruptedException {
+    private void retryUntil(CheckedSupplier<Boolean, IOException> isDone) throws InterruptedException {
         for (int round = 0; !closed; round++) {
             long pause = round < QUICK_ROUNDS ? PAUSE_MILLIS : LONG_PAUSE_MILLIS;
             try {
@@ -73,7 +77,7 @@ final class AdmissionLoop implements AutoCloseable {
                     return;
                 }
             } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
-                tell(Level.WARN, "still outside of the group, trying again: " + e.getMessage());
+                logIfChanged(Level.WARN, "still outside of the group, trying again: " + e.getMessage());
                 LOG.debug("a step into the group failed", e);
                 pause = LONG_PAUSE_MILLIS;
             }
@@ -85,7 +89,7 @@ final class AdmissionLoop implements AutoCloseable {
     private boolean hasEntered() throws IOException {
         Admission.Step step = admission.next(look());
         if (!closed) {
-            make(step);
+            executeStep(step);
         }
         return node.takesPart();
     }
@@ -98,12 +102,12 @@ final class AdmissionLoop implements AutoCloseable {
         GroupReport.Leader leader = report.leader();
         if (leader == null) {
             if (report.isBeginning()) {
-                tell(
+                logIfChanged(
                         Level.WARN,
                         "the group that this node waits for has lost its data, and begins again. Restart this node, so"
                                 + " that it takes part");
             } else {
-                tell(Level.INFO, "waiting for the group to have a leader");
+                logIfChanged(Level.INFO, "waiting for the group to have a leader");
             }
             return false;
         }
@@ -113,13 +117,13 @@ final class AdmissionLoop implements AutoCloseable {
         Set<InstanceKey> members = leader.view().members();
         if (members.contains(configured.self())) {
             if (node.isMember()) {
-                directory.noteJoined();
+                directory.markJoined();
                 LOG.info("{} has caught up and is a member of the group now", configured.name());
             }
         } else if (directory.isReturning()) {
-            add(leader);
+            requestAddition(leader);
         } else {
-            tell(
+            logIfChanged(
                     Level.WARN,
                     "the group " + members
                             + " does not count this node as a member, so it has no part in it. Run: freno"
@@ -132,10 +136,10 @@ final class AdmissionLoop implements AutoCloseable {
      * Asks the leader to add this node. A Ratis leader that still replicates to this node after removing it fails this
      * and all later membership changes, so in that case the leader is asked to transfer leadership.
      */
-    private void add(GroupReport.Leader leader) throws IOException {
+    private void requestAddition(GroupReport.Leader leader) throws IOException {
         Set<InstanceKey> members = leader.view().members();
         try {
-            port.change(leader.address(), members, with(members));
+            port.change(leader.address(), members, withThisNode(members));
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             if (String.valueOf(e.getMessage()).contains(IllegalStateException.class.getName())) {
                 LOG.warn(
@@ -155,12 +159,12 @@ final class AdmissionLoop implements AutoCloseable {
         GroupReport report = port.look(configured.others());
         GroupReport.Leader leader = report.leader();
         if (before.isSetAside() && leader != null && leader.view().members().contains(configured.self())) {
-            before.bringRules(leader.address());
+            before.copyRulesToGroup(leader.address());
         }
         return report;
     }
 
-    private Set<InstanceKey> with(Set<InstanceKey> members) {
+    private Set<InstanceKey> withThisNode(Set<InstanceKey> members) {
         Set<InstanceKey> with = new TreeSet<>(members);
         with.add(configured.self());
         return with;
@@ -176,41 +180,41 @@ final class AdmissionLoop implements AutoCloseable {
             return false;
         }
         try {
-            before.bringRules(InstanceKey.parse(leader, Membership.DEFAULT_PORT));
+            before.copyRulesToGroup(InstanceKey.parse(leader, Membership.DEFAULT_PORT));
             return true;
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
-            tell(Level.WARN, "its rules are not in the group yet, trying again: " + e.getMessage());
+            logIfChanged(Level.WARN, "its rules are not in the group yet, trying again: " + e.getMessage());
             return false;
         }
     }
 
-    private void make(Admission.Step step) throws IOException {
+    private void executeStep(Admission.Step step) throws IOException {
         switch (step) {
-            case Admission.Step.Await await -> tell(Level.INFO, "waiting for " + await.why());
-            case Admission.Step.Stuck stuck -> tell(Level.WARN, stuck.why());
+            case Admission.Step.Await await -> logIfChanged(Level.INFO, "waiting for " + await.why());
+            case Admission.Step.Stuck stuck -> logIfChanged(Level.WARN, stuck.why());
             case Admission.Step.Begin begin -> {
                 LOG.info("{} begins with the members {}: {}", configured.name(), configured, begin.why());
-                directory.noteJoined();
+                directory.markJoined();
                 node.takePart(configured.group());
             }
             case Admission.Step.Leave leave -> {
                 GroupReport.Leader leader = leave.leader();
-                tell(
+                logIfChanged(
                         Level.WARN,
                         "the group " + leader.view().members()
                                 + " counts this node as a member, but its data directory "
                                 + directory
                                 + " has nothing of it. It must not vote, so it is removed from the group and then added"
                                 + " again, with all data");
-                directory.noteJoining(true);
+                directory.markJoining(true);
                 Set<InstanceKey> without = new TreeSet<>(leader.view().members());
                 without.remove(configured.self());
                 port.change(leader.address(), leader.view().members(), without);
             }
             case Admission.Step.Join join -> {
-                var _ = prove(port, join.leader());
-                directory.noteJoining(directory.isReturning());
-                node.takePart(Membership.nobody());
+                var _ = verifyLeader(port, join.leader());
+                directory.markJoining(directory.isReturning());
+                node.takePart(Membership.emptyGroup());
                 LOG.info(
                         "{} joins the group {}",
                         configured.name(),
@@ -220,15 +224,15 @@ final class AdmissionLoop implements AutoCloseable {
     }
 
     /** Verifies that the reported leader is current: a majority confirms it, and its term and members are unchanged. */
-    private static PeerState.Member prove(RaftPeerClient port, GroupReport.Leader leader) throws IOException {
+    private static PeerState.Member verifyLeader(RaftPeerClient port, GroupReport.Leader leader) throws IOException {
         var _ = port.query(leader.address(), "");
-        if (!(port.ask(leader.address()) instanceof PeerState.Member again)
-                || !again.leads()
-                || again.term() != leader.view().term()
-                || !again.members().equals(leader.view().members())) {
+        if (!(port.ask(leader.address()) instanceof PeerState.Member current)
+                || !current.leads()
+                || current.term() != leader.view().term()
+                || !current.members().equals(leader.view().members())) {
             throw new IOException("the leader has changed");
         }
-        return again;
+        return current;
     }
 
     /**
@@ -241,7 +245,7 @@ final class AdmissionLoop implements AutoCloseable {
             return null;
         }
         try {
-            return new GroupReport.Leader(leader.address(), prove(port, leader));
+            return new GroupReport.Leader(leader.address(), verifyLeader(port, leader));
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             LOG.debug("no proof of leadership", e);
             return null;
@@ -264,12 +268,12 @@ final class AdmissionLoop implements AutoCloseable {
             return;
         }
         LOG.warn("{} had not caught up with its group when it ended, and starts over", configured.name());
-        directory.forgetGroup();
+        directory.deleteGroup();
     }
 
-    private void tell(Level level, String what) {
-        if (!what.equals(told) && !closed) {
-            told = what;
+    private void logIfChanged(Level level, String what) {
+        if (!what.equals(lastLogged) && !closed) {
+            lastLogged = what;
             LOG.atLevel(level).log("{}: {}", configured.name(), what);
         }
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * the other members at its start and then every second, and watches their incoming raft messages, so it notices an
  * election before another node acts as leader.
  *
- * <p>Thread-safe. Only {@link #look} blocks, for at most two seconds.
+ * <p>Thread-safe. Only {@link #pollMembers} blocks, for at most two seconds.
  */
 public final class ForcedClaim {
     public static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -42,14 +42,14 @@ public final class ForcedClaim {
     private final RaftNode node;
     private final RaftPeerClient port;
     private final Moments moments;
-    private final AtomicBoolean isLooking = new AtomicBoolean();
+    private final AtomicBoolean isPolling = new AtomicBoolean();
 
     /** The monotonic time of the last contact with each other member, by member name. */
-    private final Map<String, Long> heard = new ConcurrentHashMap<>();
+    private final Map<String, Long> lastContactNanos = new ConcurrentHashMap<>();
 
     private volatile boolean isOver;
-    private volatile long lookedNanos;
-    private volatile boolean hasLooked;
+    private volatile long polledNanos;
+    private volatile boolean hasPolled;
 
     public ForcedClaim(boolean forced, Membership configured, RaftNode node, RaftPeerClient port, Moments moments) {
         this.isOver = !forced;
@@ -67,18 +67,18 @@ public final class ForcedClaim {
     }
 
     public boolean isValid() {
-        return !isOver && hasLooked && moments.now().nanos() - lookedNanos < HOLDS.toNanos();
+        return !isOver && hasPolled && moments.now().nanos() - polledNanos < HOLDS.toNanos();
     }
 
     /** Polls the other members on a background thread, unless forced leadership has ended or a poll is running. */
-    public void lookSoon() {
-        if (!isOver && isLooking.compareAndSet(false, true)) {
+    public void pollInBackground() {
+        if (!isOver && isPolling.compareAndSet(false, true)) {
             RaftPeerClient.THREADS
                     .newThread(() -> {
                         try {
-                            look();
+                            pollMembers();
                         } finally {
-                            isLooking.set(false);
+                            isPolling.set(false);
                         }
                     })
                     .start();
@@ -86,7 +86,7 @@ public final class ForcedClaim {
     }
 
     /** Polls the other members, and ends forced leadership if a leader or a majority is reachable. */
-    public void look() {
+    public void pollMembers() {
         if (isOver) {
             return;
         }
@@ -94,11 +94,11 @@ public final class ForcedClaim {
         GroupReport report = port.look(others());
         report.nodes().forEach((member, state) -> {
             if (state instanceof PeerState.Member answer) {
-                saw(member.toString(), answer.leads());
+                recordContact(member.toString(), answer.leads());
             }
         });
-        lookedNanos = begun;
-        hasLooked = true;
+        polledNanos = begun;
+        hasPolled = true;
     }
 
     /** Returns the other members of the current raft membership, or of the configuration if raft is not running. */
@@ -114,13 +114,13 @@ public final class ForcedClaim {
     }
 
     /** Inspects an incoming raft message, and ends forced leadership if it reveals a leader or a live majority. */
-    public void received(Object message) {
+    public void onRaftMessage(Object message) {
         if (!isOver) {
             switch (message) {
                 case AppendEntriesRequestProto entries ->
-                    saw(name(entries.getServerRequest().getRequestorId()), true);
+                    recordContact(name(entries.getServerRequest().getRequestorId()), true);
                 case RequestVoteRequestProto vote ->
-                    saw(name(vote.getServerRequest().getRequestorId()), false);
+                    recordContact(name(vote.getServerRequest().getRequestorId()), false);
                 default -> {}
             }
         }
@@ -130,15 +130,15 @@ public final class ForcedClaim {
         return id.toStringUtf8();
     }
 
-    private void saw(String member, boolean leads) {
+    private void recordContact(String member, boolean leads) {
         Set<String> others = others().stream().map(InstanceKey::toString).collect(Collectors.toSet());
         if (!others.contains(member)) {
             return;
         }
         long now = moments.now().nanos();
-        heard.put(member, now);
-        heard.values().removeIf(at -> now - at > HOLDS.toNanos());
-        boolean isMajority = heard.size() + 1 > (others.size() + 1) / 2;
+        lastContactNanos.put(member, now);
+        lastContactNanos.values().removeIf(at -> now - at > HOLDS.toNanos());
+        boolean isMajority = lastContactNanos.size() + 1 > (others.size() + 1) / 2;
         if ((leads || isMajority) && !isOver) {
             isOver = true;
             LOG.warn(

@@ -66,8 +66,8 @@ public final class GroupEntry implements AutoCloseable {
         new OwnAddress(configured.listen(), InetAddress::getByName, Thread::sleep).await();
         try {
             // The stored data may be from a single-node group, or from an interrupted catch-up.
-            GroupOfOne before = new GroupOfOne(configured, directory, port, moments);
-            before.adapt();
+            SingleNodeMigration before = new SingleNodeMigration(configured, directory, port, moments);
+            before.adaptToConfiguration();
             AdmissionLoop.dropPartialCopy(configured, directory, port);
             refuseOldCopy();
 
@@ -77,14 +77,14 @@ public final class GroupEntry implements AutoCloseable {
                 before.endRenaming();
             }
             if (node.takesPart()) {
-                compare(configured, node.members(), directory);
+                checkStoredMembership(configured, node.members(), directory);
             }
             if (joins || before.isSetAside()) {
                 admission = new AdmissionLoop(configured, directory, node, port, before);
                 admission.begin();
             }
         } catch (IOException | RuntimeException e) {
-            throw failure(e);
+            throw toStartException(e);
         }
     }
 
@@ -133,7 +133,7 @@ public final class GroupEntry implements AutoCloseable {
      * Compares the stored raft membership, which takes precedence, with the configured one. A difference is logged as a
      * warning, and is fatal if the stored membership lacks this node or the other members cannot reach it.
      */
-    static void compare(Membership configured, Set<InstanceKey> stored, DataDirectory directory)
+    static void checkStoredMembership(Membership configured, Set<InstanceKey> stored, DataDirectory directory)
             throws GroupStartException {
         boolean isBeingAdded = directory.isJoining() && !stored.contains(configured.self());
         if (stored.isEmpty() || isBeingAdded || stored.equals(Set.copyOf(configured.all()))) {
@@ -158,13 +158,13 @@ public final class GroupEntry implements AutoCloseable {
                 difference);
     }
 
-    private GroupStartException failure(Exception e) {
+    private GroupStartException toStartException(Exception e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof StoredStateException stored) {
                 return new GroupStartException(String.valueOf(stored.getMessage()), e);
             }
         }
-        String disk = directory.shortage();
+        String disk = directory.diskSpaceWarning();
         return new GroupStartException(
                 (disk == null ? "" : disk + ". So freno ")
                         + "cannot start raft on " + configured.name() + " with data directory " + directory + ": "

@@ -25,11 +25,12 @@ import org.slf4j.LoggerFactory;
  * Caches information about the raft members. Each member is queried over its raft port for its HTTP address, supported
  * log format and version: every second until it responds, and then periodically to detect changes.
  *
- * <p>Thread-safe, except that {@link #ask()} must be called from one thread. Only {@link #othersAlone} blocks.
+ * <p>Thread-safe, except that {@link #pollMembers()} must be called from one thread. Only
+ * {@link #findGroupWithoutThisNode} blocks.
  */
 public final class KnownMembers {
     /** Every this many polling rounds, all members are queried again, including those whose details are cached. */
-    private static final int AGAIN = 10;
+    private static final int FULL_REFRESH_ROUNDS = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
 
@@ -66,11 +67,11 @@ public final class KnownMembers {
     /**
      * Starts one round of background queries to the members. Does nothing during an election, so as not to delay it.
      */
-    public void ask() {
+    public void pollMembers() {
         if (node.leader() == null) {
             return;
         }
-        boolean all = ++round % AGAIN == 0;
+        boolean all = ++round % FULL_REFRESH_ROUNDS == 0;
         Collection<InstanceKey> members = members();
         http.keySet().retainAll(members);
         formats.keySet().retainAll(members);
@@ -79,16 +80,16 @@ public final class KnownMembers {
             // Keep polling a member that runs an older freno, because it may be upgraded at any time.
             boolean isKnown = http.containsKey(member) && formats.getOrDefault(member, 0) >= RuleCommandCodec.VERSION;
             if (!member.equals(configured.self()) && (all || !isKnown) && asked.add(member)) {
-                RaftPeerClient.THREADS.newThread(() -> ask(member)).start();
+                RaftPeerClient.THREADS.newThread(() -> pollMembers(member)).start();
             }
         }
     }
 
-    private void ask(InstanceKey member) {
+    private void pollMembers(InstanceKey member) {
         try {
-            InstanceKey told = port.http(member);
-            if (told != null) {
-                http.put(member, told);
+            InstanceKey httpAddress = port.http(member);
+            if (httpAddress != null) {
+                http.put(member, httpAddress);
             }
             String versions = port.ask(member, RaftPeerClient.FORMAT);
             boolean isUnderstood = versions.matches("[0-9]{1,9} .*");
@@ -137,7 +138,7 @@ public final class KnownMembers {
      * Returns the members of a running group that excludes this node, or null if there is no such group. An excluded
      * node otherwise only sees that there is no leader. Blocks while querying the other nodes.
      */
-    public @Nullable Set<InstanceKey> othersAlone() {
+    public @Nullable Set<InstanceKey> findGroupWithoutThisNode() {
         GroupReport.Leader leader = node.leader() == null ? AdmissionLoop.provenLeader(configured, port) : null;
         return leader == null
                         || !leader.view().settled()

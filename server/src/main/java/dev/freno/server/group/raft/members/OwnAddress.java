@@ -35,21 +35,21 @@ record OwnAddress(
      *     for an IP address, and after {@link #LIMIT} for a host name
      */
     void await() throws GroupStartException {
-        String missing = missing();
-        if (missing != null && !isLiteral()) {
-            LOG.info("{}: waiting for up to {} s for that to change", missing, LIMIT.toSeconds());
-            for (Duration left = LIMIT; missing != null && left.isPositive(); left = left.minus(PAUSE)) {
+        String problem = findBindProblem();
+        if (problem != null && !isLiteral()) {
+            LOG.info("{}: waiting for up to {} s for that to change", problem, LIMIT.toSeconds());
+            for (Duration left = LIMIT; problem != null && left.isPositive(); left = left.minus(PAUSE)) {
                 try {
                     pause.accept(PAUSE);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     throw new GroupStartException("interrupted while waiting for the raft address " + address, e);
                 }
-                missing = missing();
+                problem = findBindProblem();
             }
         }
-        if (missing != null) {
-            throw new GroupStartException(missing);
+        if (problem != null) {
+            throw new GroupStartException(problem);
         }
     }
 
@@ -63,18 +63,18 @@ record OwnAddress(
     }
 
     /** Returns the reason why this node cannot listen on its raft address yet, or null if it can. */
-    private @Nullable String missing() throws GroupStartException {
+    private @Nullable String findBindProblem() throws GroupStartException {
         InetAddress resolved;
         try {
             resolved = resolver.apply(address.host());
         } catch (UnknownHostException e) {
             return "the host of the raft address " + address + " cannot be resolved";
         }
-        IOException taken = listen(resolved, address.port());
+        IOException taken = tryBind(resolved, address.port());
         if (taken == null) {
             return null;
         }
-        if (listen(resolved, 0) != null) {
+        if (tryBind(resolved, 0) != null) {
             return "the raft address " + address + " stands for " + resolved.getHostAddress()
                     + ", which is no address of this machine (" + taken.getMessage() + ")";
         }
@@ -85,7 +85,7 @@ record OwnAddress(
     }
 
     /** Tries to bind a socket to the address, and returns the exception, or null on success. */
-    private static @Nullable IOException listen(InetAddress address, int port) {
+    private static @Nullable IOException tryBind(InetAddress address, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(address, port));

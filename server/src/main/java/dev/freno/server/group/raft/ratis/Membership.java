@@ -60,7 +60,7 @@ public record Membership(InstanceKey self, List<InstanceKey> all, InstanceKey li
     }
 
     /** Returns the address to connect to for a member: its name, or the listen address if the member is this node. */
-    InstanceKey dialled(InstanceKey node) {
+    InstanceKey connectAddress(InstanceKey node) {
         return node.equals(self) ? listen : node;
     }
 
@@ -74,7 +74,7 @@ public record Membership(InstanceKey self, List<InstanceKey> all, InstanceKey li
     }
 
     /** Returns a raft group without members, with which a node starts while it waits to be added. */
-    public static RaftGroup nobody() {
+    public static RaftGroup emptyGroup() {
         return RaftGroup.valueOf(GROUP);
     }
 

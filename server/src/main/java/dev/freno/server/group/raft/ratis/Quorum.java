@@ -79,7 +79,7 @@ public final class Quorum {
         private final long term;
 
         /** The times of recent lease renewal requests, keyed by the call id of the first message sent after each. */
-        private final NavigableMap<Long, Long> questions = new TreeMap<>();
+        private final NavigableMap<Long, Long> renewalRequests = new TreeMap<>();
 
         private long followedNanos = LeaderLease.BEFORE_ALL;
         private boolean silent;
@@ -92,10 +92,10 @@ public final class Quorum {
         Progress progress() {
             FollowerInfo follower = appender.getFollower();
             long committed = appender.getServer().getRaftLog().getLastCommittedIndex();
-            long has = follower.getMatchIndex();
+            long matchIndex = follower.getMatchIndex();
             return new Progress(
                     Duration.ofMillis(follower.getLastRpcResponseTime().elapsedTimeMs()),
-                    has < 0 ? null : Math.max(0, committed - has));
+                    matchIndex < 0 ? null : Math.max(0, committed - matchIndex));
         }
     }
 
@@ -104,7 +104,7 @@ public final class Quorum {
     }
 
     /** Registers a follower for which Ratis has just created a log appender. */
-    void joined(LogAppender appender) {
+    void registerFollower(LogAppender appender) {
         long term = appender.getServer().getInfo().getCurrentTerm();
         synchronized (this) {
             Follower follower = new Follower(appender, term);
@@ -116,17 +116,17 @@ public final class Quorum {
 
     /** Returns whether this node replicates its log to any other node, including one that is not yet a voter. */
     public synchronized boolean hasFollowers() {
-        return !running().isEmpty();
+        return !activeFollowers().isEmpty();
     }
 
-    private Collection<Follower> running() {
+    private Collection<Follower> activeFollowers() {
         followers.values().removeIf(follower -> !follower.appender.isRunning());
         return followers.values();
     }
 
     /** Returns the followers that replied within the given time, starting with the one that has the longest log. */
     public synchronized List<RaftPeerId> followers(Duration within) {
-        return running().stream()
+        return activeFollowers().stream()
                 .map(follower -> follower.appender.getFollower())
                 .filter(follower -> follower.getLastRpcResponseTime().elapsedTimeMs() < within.toMillis())
                 .sorted(Comparator.comparingLong(FollowerInfo::getMatchIndex).reversed())
@@ -136,7 +136,7 @@ public final class Quorum {
 
     /** Returns whether more than half of the members have log entries on disk that this leader has not flushed. */
     public synchronized boolean isAheadOfLeader() {
-        List<LogAppender> ahead = running().stream()
+        List<LogAppender> ahead = activeFollowers().stream()
                 .map(follower -> follower.appender)
                 .filter(appender -> appender.getFollower().getMatchIndex()
                         > appender.getServer().getRaftLog().getFlushIndex())
@@ -153,15 +153,15 @@ public final class Quorum {
 
     /** Returns the replication progress of each follower, by follower name. */
     public synchronized Map<String, Progress> progress() {
-        return running().stream()
+        return activeFollowers().stream()
                 .collect(Collectors.toMap(
                         follower -> follower.appender.getFollowerId().toString(), Follower::progress));
     }
 
     /** Returns the followers that became unreachable (false) or reachable (true) since the previous call, by name. */
-    public synchronized Map<String, Boolean> changes() {
+    public synchronized Map<String, Boolean> takeReachabilityChanges() {
         Map<String, Boolean> changes = new TreeMap<>();
-        for (Follower follower : running()) {
+        for (Follower follower : activeFollowers()) {
             boolean answers = follower.progress().answers();
             if (answers == follower.silent) {
                 follower.silent = !answers;
@@ -171,41 +171,47 @@ public final class Quorum {
         return changes;
     }
 
-    /** Resets the reported reachability, so that the next {@link #changes} lists every unreachable follower again. */
-    public synchronized void forgetChanges() {
+    /**
+     * Resets the reported reachability, so that the next {@link #takeReachabilityChanges} lists every unreachable
+     * follower again.
+     */
+    public synchronized void resetReportedReachability() {
         followers.values().forEach(follower -> follower.silent = false);
     }
 
     /** Sends heartbeats to all followers to renew the leader lease. Does not wait for the replies. */
-    public void ask(long nowNanos) {
+    public void requestLeaseRenewal(long nowNanos) {
         List<LogAppender> asked;
         synchronized (this) {
             askedNanos = nowNanos;
-            for (Follower follower : running()) {
-                follower.questions.values().removeIf(old -> nowNanos - old > LEASE.toNanos());
-                follower.questions.put(follower.appender.getCallId(), nowNanos);
+            for (Follower follower : activeFollowers()) {
+                follower.renewalRequests.values().removeIf(old -> nowNanos - old > LEASE.toNanos());
+                follower.renewalRequests.put(follower.appender.getCallId(), nowNanos);
             }
-            asked = running().stream().map(follower -> follower.appender).toList();
+            asked = activeFollowers().stream()
+                    .map(follower -> follower.appender)
+                    .toList();
         }
         asked.forEach(LogAppender::triggerHeartbeat);
     }
 
     /** Records a follower's AppendEntries reply, and reports up to which time a majority has confirmed this leader. */
-    void answered(LogAppender appender, AppendEntriesReplyProto answer) {
+    void onReply(LogAppender appender, AppendEntriesReplyProto answer) {
         long since;
         synchronized (this) {
             Follower follower = followers.get(appender.getFollowerId());
             if (follower == null || !follower.appender.equals(appender)) {
                 return; // The reply belongs to an earlier term.
             }
-            var question = follower.questions.floorEntry(answer.getServerReply().getCallId());
-            if (question == null
-                    || question.getValue() <= follower.followedNanos
+            var request =
+                    follower.renewalRequests.floorEntry(answer.getServerReply().getCallId());
+            if (request == null
+                    || request.getValue() <= follower.followedNanos
                     || answer.getResult() != AppendResult.SUCCESS
                     || answer.getTerm() > follower.term) {
                 return;
             }
-            follower.followedNanos = question.getValue();
+            follower.followedNanos = request.getValue();
 
             // During a membership change, the lease needs a majority of both the old and the new members.
             RaftConfiguration members = appender.getServer().getRaftConf();

@@ -124,7 +124,7 @@ public final class RaftNode implements AutoCloseable {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, new GrpcServices.Customizer() {
             @Override
             public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-                return builder.intercept(new PeerCalls(RaftNode.this::lastOnDisk, onMessage))
+                return builder.intercept(new RaftPortInterceptor(RaftNode.this::lastOnDisk, onMessage))
                         .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
                         .channelType(NioServerSocketChannel.class)
                         .bossEventLoopGroup(loop)
@@ -184,8 +184,8 @@ public final class RaftNode implements AutoCloseable {
 
     /** Returns whether this node is a voter in its current raft membership, with no membership change in progress. */
     public boolean isMember() {
-        DivisionInfo known = info;
-        if (known == null || known.getLifeCycleState() != LifeCycle.State.RUNNING) {
+        DivisionInfo divisionInfo = info;
+        if (divisionInfo == null || divisionInfo.getLifeCycleState() != LifeCycle.State.RUNNING) {
             return false;
         }
         RaftConfiguration membership = division().getRaftConf();
@@ -207,27 +207,27 @@ public final class RaftNode implements AutoCloseable {
     }
 
     public boolean isAlive() {
-        DivisionInfo known = info;
-        return known == null || known.isAlive();
+        DivisionInfo divisionInfo = info;
+        return divisionInfo == null || divisionInfo.isAlive();
     }
 
     /** Returns whether Ratis considers this node the leader and has applied all earlier commits. May be out of date. */
     public boolean isLeaderReady() {
-        DivisionInfo known = info;
-        return known != null && known.isLeaderReady();
+        DivisionInfo divisionInfo = info;
+        return divisionInfo != null && divisionInfo.isLeaderReady();
     }
 
     public boolean isFollower() {
-        DivisionInfo known = info;
-        return known == null || known.isFollower();
+        DivisionInfo divisionInfo = info;
+        return divisionInfo == null || divisionInfo.isFollower();
     }
 
     /**
      * Returns the name of the leader according to Ratis; null if there is none, or this node's raft server has stopped.
      */
     public @Nullable String leader() {
-        DivisionInfo known = info;
-        RaftPeerId leader = known == null || !known.isAlive() ? null : known.getLeaderId();
+        DivisionInfo divisionInfo = info;
+        RaftPeerId leader = divisionInfo == null || !divisionInfo.isAlive() ? null : divisionInfo.getLeaderId();
         return leader == null ? null : leader.toString();
     }
 
@@ -285,7 +285,7 @@ public final class RaftNode implements AutoCloseable {
             return;
         }
         // Close in the background: after closing its files, Ratis waits three seconds for each unreachable node.
-        Thread end = Thread.ofPlatform().name("freno-raft-end").daemon().start(() -> end(loop));
+        Thread end = Thread.ofPlatform().name("freno-raft-end").daemon().start(() -> shutDownServer(loop));
         // Poll, because a failed server closes its files on a thread that cannot be joined.
         Duration left = CLOSE_FILES;
         while (!isClosed() && left.isPositive()) {
@@ -305,7 +305,7 @@ public final class RaftNode implements AutoCloseable {
         }
     }
 
-    private void end(EventLoopGroup loop) {
+    private void shutDownServer(EventLoopGroup loop) {
         try {
             RaftServer running = server;
             if (running != null) {
@@ -318,7 +318,7 @@ public final class RaftNode implements AutoCloseable {
     }
 
     private boolean isClosed() {
-        DivisionInfo known = info;
-        return known == null || known.getLifeCycleState() == LifeCycle.State.CLOSED;
+        DivisionInfo divisionInfo = info;
+        return divisionInfo == null || divisionInfo.getLifeCycleState() == LifeCycle.State.CLOSED;
     }
 }

@@ -197,7 +197,7 @@ public final class RaftPeerClient {
         try {
             connect(address);
             deadline = ask;
-            return call(address, ask, client -> view(client, address));
+            return call(address, ask, client -> readPeerState(client, address));
         } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
             return new PeerState.Unreachable(reason(e, deadline));
         }
@@ -207,7 +207,7 @@ public final class RaftPeerClient {
     private void connect(InstanceKey address) throws IOException {
         try (Socket socket = new Socket()) {
             InetSocketAddress port =
-                    new InetSocketAddress(configured.dialled(address).host(), address.port());
+                    new InetSocketAddress(configured.connectAddress(address).host(), address.port());
             socket.connect(port, (int) CONNECT.toMillis());
         }
     }
@@ -217,7 +217,7 @@ public final class RaftPeerClient {
      * messages about a timeout or a wrong port run to pages.
      */
     static String reason(Exception e, Duration deadline) {
-        String message = line(e);
+        String message = firstLine(e);
         if (message.contains("DEADLINE_EXCEEDED")) {
             return "no answer within " + deadline.toMillis() + " ms";
         }
@@ -228,19 +228,19 @@ public final class RaftPeerClient {
         for (int depth = 0; root.getCause() != null && depth < MAX_CAUSES; depth++) {
             root = root.getCause();
         }
-        String cause = line(root);
+        String cause = firstLine(root);
         String all = message.contains(cause) ? message : message + ": " + cause;
         return all.length() <= MAX_REASON ? all : all.substring(0, MAX_REASON) + "…";
     }
 
-    private static String line(Throwable e) {
+    private static String firstLine(Throwable e) {
         String message = e.getMessage();
         return message == null
                 ? e.getClass().getSimpleName()
                 : message.lines().findFirst().orElse("");
     }
 
-    private static PeerState view(RaftClient client, InstanceKey address) throws IOException {
+    private static PeerState readPeerState(RaftClient client, InstanceKey address) throws IOException {
         var groups = client.getGroupManagementApi(Membership.id(address));
         List<?> ids = groups.list().getGroupIds();
         if (ids.isEmpty()) {
@@ -289,7 +289,7 @@ public final class RaftPeerClient {
                 .setServersInCurrentConf(from.stream().map(Membership::peer).toList())
                 .setServersInNewConf(to.stream().map(Membership::peer).toList())
                 .build();
-        var _ = call(leader, CHANGE, client -> content(client.admin().setConfiguration(change)));
+        var _ = call(leader, CHANGE, client -> requireContent(client.admin().setConfiguration(change)));
     }
 
     /** Sends log entries to the leader one at a time. After a failure, some of the entries may have been applied. */
@@ -297,7 +297,7 @@ public final class RaftPeerClient {
         call(leader, CHANGE, client -> {
             for (byte[] entry : entries) {
                 Message message = Message.valueOf(ByteString.copyFrom(entry));
-                String refusal = content(client.io().send(message)).toStringUtf8();
+                String refusal = requireContent(client.io().send(message)).toStringUtf8();
                 if (!refusal.isEmpty()) {
                     throw new IOException(refusal);
                 }
@@ -309,14 +309,14 @@ public final class RaftPeerClient {
     /** Sends a linearizable query to a node's state machine: a majority must confirm that the reply is current. */
     public ByteString query(InstanceKey node, String message) throws IOException {
         Message question = Message.valueOf(message);
-        return call(node, QUERY, client -> content(client.io().sendReadOnly(question, Membership.id(node))));
+        return call(node, QUERY, client -> requireContent(client.io().sendReadOnly(question, Membership.id(node))));
     }
 
     /** Queries a node's local state, without involving the leader or a majority. */
     public String ask(InstanceKey node, String message) throws IOException {
         connect(node);
         Message question = Message.valueOf(message);
-        return call(node, ASK, client -> content(client.io().sendStaleRead(question, 0, Membership.id(node))))
+        return call(node, ASK, client -> requireContent(client.io().sendStaleRead(question, 0, Membership.id(node))))
                 .toStringUtf8();
     }
 
@@ -324,8 +324,8 @@ public final class RaftPeerClient {
     public Map<InstanceKey, PeerAbout> aboutAll(Collection<InstanceKey> nodes) {
         return askAll(nodes, node -> {
             try {
-                PeerAbout told = PeerAbout.read(ask(node, ABOUT), 0, 0);
-                return new PeerAbout(told.version(), null, told.forced());
+                PeerAbout reported = PeerAbout.read(ask(node, ABOUT), 0, 0);
+                return new PeerAbout(reported.version(), null, reported.forced());
             } catch (IOException | RuntimeException e) { // Failed gRPC calls throw unchecked exceptions.
                 LOG.debug("{} does not say what it is", node, e);
                 return PeerAbout.UNKNOWN;
@@ -344,7 +344,7 @@ public final class RaftPeerClient {
         }
     }
 
-    private static ByteString content(RaftClientReply reply) throws IOException {
+    private static ByteString requireContent(RaftClientReply reply) throws IOException {
         if (!reply.isSuccess()) {
             throw new IOException(String.valueOf(reply.getException()));
         }
@@ -358,7 +358,7 @@ public final class RaftPeerClient {
         GrpcConfigKeys.setUseEpoll(properties, false);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, RatisSettings.time(deadline));
         RaftPeer peer = RaftPeer.newBuilder(Membership.peer(address))
-                .setAddress(configured.dialled(address).toString())
+                .setAddress(configured.connectAddress(address).toString())
                 .build();
         RaftClient client = RaftClient.newBuilder()
                 .setRaftGroup(RaftGroup.valueOf(Membership.GROUP, peer))

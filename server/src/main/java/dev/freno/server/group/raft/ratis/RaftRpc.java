@@ -60,8 +60,8 @@ final class RaftRpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            LogAppender appender = new GrpcLogAppender(server, heard(state), follower);
-            quorum.joined(appender);
+            LogAppender appender = new GrpcLogAppender(server, withReplyObserver(state), follower);
+            quorum.registerFollower(appender);
             return appender;
         }
 
@@ -69,7 +69,7 @@ final class RaftRpc implements RpcType {
          * Wraps Ratis' leader state in a proxy that also reports a follower's replies to the quorum and
          * {@link LostAnswer}.
          */
-        private LeaderState heard(LeaderState leader) {
+        private LeaderState withReplyObserver(LeaderState leader) {
             LostAnswer lost = new LostAnswer(moments);
             Class<?>[] type = {LeaderState.class};
             return (LeaderState) Proxy.newProxyInstance(type[0].getClassLoader(), type, (_, method, arguments) -> {
@@ -82,8 +82,8 @@ final class RaftRpc implements RpcType {
                 if (method.getName().equals("onAppendEntriesReply")) {
                     LogAppender appender = (LogAppender) arguments[0];
                     AppendEntriesReplyProto answer = (AppendEntriesReplyProto) arguments[1];
-                    quorum.answered(appender, answer);
-                    lost.answered(appender, answer);
+                    quorum.onReply(appender, answer);
+                    lost.onReply(appender, answer);
                 }
                 return result;
             });

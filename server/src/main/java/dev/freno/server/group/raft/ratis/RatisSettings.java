@@ -80,8 +80,8 @@ public final class RatisSettings {
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1);
         // Two threads, so that a blocked command does not block reads.
         RaftServerConfigKeys.ThreadPool.setClientSize(properties, 2);
-        elections(properties, members.isSole(), tuning.electionTimeout());
-        log(properties, storage, tuning);
+        configureElections(properties, members.isSole(), tuning.electionTimeout());
+        configureLog(properties, storage, tuning);
         return properties;
     }
 
@@ -103,7 +103,7 @@ public final class RatisSettings {
         }
     }
 
-    private static void elections(RaftProperties properties, boolean sole, Duration timeout) {
+    private static void configureElections(RaftProperties properties, boolean sole, Duration timeout) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(timeout));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(timeout.multipliedBy(2)));
         // A single node has no competing candidates, so it holds its first election almost immediately.
@@ -125,7 +125,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(Duration.ofSeconds(5)));
     }
 
-    private static void log(RaftProperties properties, Path storage, RaftTuning tuning) {
+    private static void configureLog(RaftProperties properties, Path storage, RaftTuning tuning) {
         int threshold = tuning.snapshotThreshold();
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);

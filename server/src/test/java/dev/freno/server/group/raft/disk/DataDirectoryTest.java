@@ -31,7 +31,7 @@ final class DataDirectoryTest {
     @Test
     void failure_namesTheDirectory() throws GroupStartException {
         try (DataDirectory directory = DataDirectory.open(parent)) {
-            assertThat(directory.failure("the log cannot be written: Input/output error"))
+            assertThat(directory.describeFailure("the log cannot be written: Input/output error"))
                     .contains("Input/output error", parent.toString());
         }
     }

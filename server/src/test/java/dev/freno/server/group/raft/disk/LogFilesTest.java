@@ -30,7 +30,7 @@ final class LogFilesTest {
         LogFiles log = LogFiles.examine(directory);
 
         assertThat(log.isEmpty()).isTrue();
-        assertThat(log.last()).isEqualTo(-1);
+        assertThat(log.lastIndex()).isEqualTo(-1);
         assertThat(log.covers(-1, 0)).isFalse();
         assertThat(log.covers(7, 7)).isTrue();
     }
@@ -42,8 +42,8 @@ final class LogFilesTest {
 
         LogFiles log = LogFiles.examine(directory);
 
-        assertThat(log.first()).isEqualTo(5);
-        assertThat(log.last()).isEqualTo(12);
+        assertThat(log.firstIndex()).isEqualTo(5);
+        assertThat(log.lastIndex()).isEqualTo(12);
         assertThat(log.covers(4, 12)).isTrue();
         assertThat(log.covers(3, 12)).isFalse();
         assertThat(log.covers(4, 13)).isFalse();
@@ -55,11 +55,11 @@ final class LogFilesTest {
         byte[] next = Segments.entry(1, 4, new byte[50]);
         for (int written = 1; written < next.length; written++) {
             Path file = write("log_inprogress_0", concat(whole, Arrays.copyOf(next, written)));
-            assertThat(LogFiles.examine(directory).last()).isEqualTo(3);
+            assertThat(LogFiles.examine(directory).lastIndex()).isEqualTo(3);
             assertThat(Files.readAllBytes(file)).isEqualTo(whole);
 
             write("log_inprogress_0", concat(whole, Arrays.copyOf(Arrays.copyOf(next, written), 500)));
-            assertThat(LogFiles.examine(directory).last()).isEqualTo(3);
+            assertThat(LogFiles.examine(directory).lastIndex()).isEqualTo(3);
             assertThat(Files.readAllBytes(file)).isEqualTo(whole);
         }
     }
@@ -68,7 +68,7 @@ final class LogFilesTest {
     void examine_whenOnlyAPartOfTheHeaderWasWritten_hasNoEntries() throws IOException {
         write("log_inprogress_7", concat(Arrays.copyOf(SegmentBytes.HEADER, 3), new byte[60]));
 
-        assertThat(LogFiles.examine(directory).last()).isEqualTo(6);
+        assertThat(LogFiles.examine(directory).lastIndex()).isEqualTo(6);
     }
 
     /** Ratis takes a length that leads beyond the file for a write that never finished, and drops all that follows. */
@@ -108,7 +108,7 @@ final class LogFilesTest {
         write("log_inprogress_13", Segments.segment(13, 13));
         LogFiles log = LogFiles.examine(directory);
 
-        assertThat(log.first()).isEqualTo(10);
+        assertThat(log.firstIndex()).isEqualTo(10);
         log.deleteBeforeHole();
 
         assertThat(RaftFixture.files(directory, "log_"))

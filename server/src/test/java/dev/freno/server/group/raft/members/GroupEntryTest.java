@@ -20,11 +20,11 @@ final class GroupEntryTest {
         Membership configured = new Membership(
                 self, Stream.concat(Stream.of(self), others.stream()).toList());
         try (DataDirectory directory = DataDirectory.open(data)) {
-            assertThatThrownBy(() -> GroupEntry.compare(configured, others, directory))
+            assertThatThrownBy(() -> GroupEntry.checkStoredMembership(configured, others, directory))
                     .hasMessageContaining("could never lead");
 
-            directory.noteJoining(true);
-            GroupEntry.compare(configured, others, directory);
+            directory.markJoining(true);
+            GroupEntry.checkStoredMembership(configured, others, directory);
         }
     }
 }

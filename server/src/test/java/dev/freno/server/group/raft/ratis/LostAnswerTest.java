@@ -34,7 +34,7 @@ final class LostAnswerTest {
 
     private void answersFor(long nanos, AppendResult result) {
         for (long end = now + nanos; now <= end; now += nanos / 10) {
-            lost.answered(appender, ScriptedFollowers.answer(0, result, 1));
+            lost.onReply(appender, ScriptedFollowers.answer(0, result, 1));
         }
     }
 

@@ -32,13 +32,13 @@ final class QuorumTest {
     private LogAppender joined(String name) {
         followers.term(TERM);
         LogAppender sender = followers.sender(name);
-        quorum.joined(sender);
+        quorum.registerFollower(sender);
         heard.clear();
         return sender;
     }
 
     private void answer(LogAppender sender, long number) {
-        quorum.answered(sender, ScriptedFollowers.answer(number, AppendResult.SUCCESS, TERM));
+        quorum.onReply(sender, ScriptedFollowers.answer(number, AppendResult.SUCCESS, TERM));
     }
 
     @Test
@@ -47,7 +47,7 @@ final class QuorumTest {
         LogAppender a = joined("a");
         var _ = joined("b");
 
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         assertThat(followers.heartbeats()).isEqualTo(2);
         answer(a, followers.send(a));
 
@@ -61,7 +61,7 @@ final class QuorumTest {
         LogAppender a = joined("a");
         long before = followers.send(a);
 
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         answer(a, before);
         assertThat(heard).isEmpty();
 
@@ -76,7 +76,7 @@ final class QuorumTest {
         answer(a, followers.send(a));
         assertThat(heard).isEmpty();
 
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         long number = followers.send(a);
         answer(a, number);
         answer(a, number);
@@ -88,12 +88,12 @@ final class QuorumTest {
     void answered_byWhoDoesNotFollow_doesNotCount() {
         followers.members(SELF, "a", "b");
         LogAppender a = joined("a");
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         long number = followers.send(a);
 
-        quorum.answered(a, ScriptedFollowers.answer(number, AppendResult.NOT_LEADER, TERM));
-        quorum.answered(a, ScriptedFollowers.answer(number, AppendResult.INCONSISTENCY, TERM));
-        quorum.answered(a, ScriptedFollowers.answer(number, AppendResult.SUCCESS, TERM + 1));
+        quorum.onReply(a, ScriptedFollowers.answer(number, AppendResult.NOT_LEADER, TERM));
+        quorum.onReply(a, ScriptedFollowers.answer(number, AppendResult.INCONSISTENCY, TERM));
+        quorum.onReply(a, ScriptedFollowers.answer(number, AppendResult.SUCCESS, TERM + 1));
 
         assertThat(heard).isEmpty();
     }
@@ -105,7 +105,7 @@ final class QuorumTest {
         LogAppender a = joined("a");
         LogAppender b = joined("b");
 
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         answer(a, followers.send(a));
         answer(a, followers.send(a));
         assertThat(heard).isEmpty();
@@ -120,12 +120,12 @@ final class QuorumTest {
         followers.members(SELF, "a", "b");
         LogAppender added = joined("added");
 
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         answer(added, followers.send(added));
         assertThat(heard).isEmpty();
 
         followers.members(SELF, "added");
-        quorum.ask(200);
+        quorum.requestLeaseRenewal(200);
         answer(added, followers.send(added));
         assertThat(heard).containsExactly("since 200");
     }
@@ -137,7 +137,7 @@ final class QuorumTest {
         LogAppender c = joined("c");
         LogAppender d = joined("d");
 
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         answer(c, followers.send(c));
         answer(d, followers.send(d));
         assertThat(heard).isEmpty();
@@ -153,7 +153,7 @@ final class QuorumTest {
         LogAppender a = joined("a");
         LogAppender b = joined("b");
 
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         answer(a, followers.send(a));
         assertThat(heard).isEmpty();
 
@@ -166,9 +166,9 @@ final class QuorumTest {
     void answered_lateAndAfterMoreQuestions_countsAsOfItsOwnQuestion() {
         followers.members(SELF, "a", "b");
         LogAppender a = joined("a");
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         long first = followers.send(a);
-        quorum.ask(MILLI * 200);
+        quorum.requestLeaseRenewal(MILLI * 200);
         long second = followers.send(a);
 
         answer(a, first);
@@ -181,9 +181,9 @@ final class QuorumTest {
     void answered_whenTheLeaseFromItsQuestionIsOver_saysNothing() {
         followers.members(SELF, "a", "b");
         LogAppender a = joined("a");
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         long lost = followers.send(a);
-        quorum.ask(MILLI * 300);
+        quorum.requestLeaseRenewal(MILLI * 300);
 
         answer(a, lost);
 
@@ -197,7 +197,7 @@ final class QuorumTest {
         LogAppender before = joined("a");
         var _ = joined("a");
 
-        quorum.ask(100);
+        quorum.requestLeaseRenewal(100);
         answer(before, followers.send(before));
 
         assertThat(heard).isEmpty();
@@ -210,17 +210,17 @@ final class QuorumTest {
         var _ = joined("a");
         var _ = joined("b");
         followers.silentFor("b", Quorum.SILENCE.dividedBy(2));
-        assertThat(quorum.changes()).isEmpty();
+        assertThat(quorum.takeReachabilityChanges()).isEmpty();
 
         followers.silentFor("b", Quorum.SILENCE.multipliedBy(2));
-        assertThat(quorum.changes()).isEqualTo(Map.of("b", false));
+        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", false));
         var _ = joined("b"); // Ratis has made a new sender
         followers.silentFor("b", Duration.ofDays(1));
-        assertThat(quorum.changes()).isEmpty();
+        assertThat(quorum.takeReachabilityChanges()).isEmpty();
 
         followers.silentFor("b", Duration.ZERO);
-        assertThat(quorum.changes()).isEqualTo(Map.of("b", true));
-        assertThat(quorum.changes()).isEmpty();
+        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", true));
+        assertThat(quorum.takeReachabilityChanges()).isEmpty();
     }
 
     /** The proof of a leader can run out for a moment, without an election. */
@@ -229,10 +229,10 @@ final class QuorumTest {
         var _ = joined("a");
         var _ = joined("b");
         followers.silentFor("b", Duration.ofDays(1));
-        assertThat(quorum.changes()).isEqualTo(Map.of("b", false));
-        quorum.forgetChanges();
-        assertThat(quorum.changes()).isEqualTo(Map.of("b", false));
-        assertThat(quorum.changes()).isEmpty();
+        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", false));
+        quorum.resetReportedReachability();
+        assertThat(quorum.takeReachabilityChanges()).isEqualTo(Map.of("b", false));
+        assertThat(quorum.takeReachabilityChanges()).isEmpty();
     }
 
     @Test
@@ -241,7 +241,7 @@ final class QuorumTest {
             var _ = joined(name);
             followers.silentFor(name, Duration.ofDays(1));
         }
-        assertThat(quorum.changes().keySet()).containsExactly("a", "b", "c");
+        assertThat(quorum.takeReachabilityChanges().keySet()).containsExactly("a", "b", "c");
     }
 
     @Test
@@ -264,7 +264,7 @@ final class QuorumTest {
     void joined_tellsSo() {
         followers.members(SELF, "a", "b");
 
-        quorum.joined(followers.sender("b"));
+        quorum.registerFollower(followers.sender("b"));
 
         assertThat(heard).containsExactly("joined");
     }

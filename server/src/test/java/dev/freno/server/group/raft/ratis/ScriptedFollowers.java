@@ -38,7 +38,7 @@ public final class ScriptedFollowers {
         ScriptedFollowers followers = new ScriptedFollowers();
         followers.silentFor(follower, Duration.ofDays(1));
         Quorum quorum = new Quorum(fake(Quorum.Events.class, Map.of("followerJoined", arguments -> 0)));
-        quorum.joined(followers.sender(follower));
+        quorum.registerFollower(followers.sender(follower));
         return quorum;
     }
 

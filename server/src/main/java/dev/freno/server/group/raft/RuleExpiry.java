@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Not thread-safe.
  */
-final class EndedRules {
-    private static final Logger LOG = LoggerFactory.getLogger(EndedRules.class);
+final class RuleExpiry {
+    private static final Logger LOG = LoggerFactory.getLogger(RuleExpiry.class);
     private static final Duration KEPT = Duration.ofDays(1);
 
     private final RulesStateMachine machine;
@@ -23,7 +23,7 @@ final class EndedRules {
     private final Moments moments;
     private final SteadyClock wallClock = new SteadyClock();
 
-    EndedRules(RulesStateMachine machine, Leadership leadership, Proposals proposals, Moments moments) {
+    RuleExpiry(RulesStateMachine machine, Leadership leadership, Proposals proposals, Moments moments) {
         this.machine = machine;
         this.leadership = leadership;
         this.proposals = proposals;
@@ -31,17 +31,17 @@ final class EndedRules {
     }
 
     /** Recomputes the rules in force. On the leader, also proposes deleting rules that expired over a day ago. */
-    void look() {
+    void expireRules() {
         Moment now = moments.now();
-        Duration set = wallClock.look(now);
-        if (!set.isZero()) {
-            LOG.warn("this machine's clock was set by {} s. Rules end by the clock", set.toSeconds());
+        Duration jump = wallClock.detectJump(now);
+        if (!jump.isZero()) {
+            LOG.warn("this machine's clock was set by {} s. Rules end by the clock", jump.toSeconds());
         }
-        machine.lookAtClock();
+        machine.refreshActiveRules();
         long until = now.epochMillis() - KEPT.toMillis();
         if (leadership.mayLead()
                 && wallClock.isSteady(now)
-                && !machine.kept().firstExpiry().isActiveAt(until)) {
+                && !machine.storedRules().firstExpiry().isActiveAt(until)) {
             var _ = proposals.submit(new RuleCommand.DropExpired(until));
         }
     }

@@ -35,13 +35,13 @@ import org.slf4j.LoggerFactory;
  *   <li>A node that stays alone starts a group under its new name, with the rules in its first snapshot. The snapshot
  *       is on disk before the node can become leader.
  *   <li>A node that gets peers enters their group like any empty node. Only {@link Admission} decides whether to
- *       bootstrap a group, so there are never two. Then {@link #bringRules} copies the rules to the group.
+ *       bootstrap a group, so there are never two. Then {@link #copyRulesToGroup} copies the rules to the group.
  * </ul>
  *
  * <p>Not thread-safe. If the process stops at any point, the migration resumes after a restart.
  */
-record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient port, Moments moments) {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupOfOne.class);
+record SingleNodeMigration(Membership configured, DataDirectory directory, RaftPeerClient port, Moments moments) {
+    private static final Logger LOG = LoggerFactory.getLogger(SingleNodeMigration.class);
 
     /** The longest wait for a raft group to elect a leader. */
     private static final Duration ELECTION = Duration.ofSeconds(10);
@@ -50,7 +50,7 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
     private static final Duration POLL = Duration.ofMillis(5);
 
     /** Adapts the stored raft data to the configured node name and peers, before the raft server opens it. */
-    void adapt() throws IOException {
+    void adaptToConfiguration() throws IOException {
         if (directory.isRenaming()) {
             directory.undoRenaming(); // The previous process stopped while renaming the node.
         }
@@ -59,10 +59,10 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
                 && StoredGroup.isEmpty(directory.group())
                 && (configured.isSole() || port.look(configured.others()).isBeginning())) {
             // The group that this node was joining is gone, and this node has acknowledged no entries.
-            directory.forgetGroup();
+            directory.deleteGroup();
         }
         if (configured.isSole() && directory.isJoining() && !directory.hasGroup()) {
-            directory.noteJoined();
+            directory.markJoined();
         }
         if (configured.isSole() && isSetAside() && !directory.hasGroup()) {
             directory.takeGroupBack();
@@ -83,7 +83,7 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
             LOG.info("{} was {} before, and keeps its {} rules", configured.name(), name, rules);
             directory.beginRenaming();
         } else if (name.equals(configured.self())
-                ? isExpected()
+                ? isOtherGroupForming()
                 : !configured.all().contains(name)) {
             LOG.info(
                     "{} was alone before, as {}. It comes into the group {}, with its {} rules",
@@ -111,7 +111,7 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
      * Returns whether the configured peers already form a group, or are about to bootstrap one. Otherwise this node
      * keeps its single-node group, and the peers are added to that.
      */
-    private boolean isExpected() {
+    private boolean isOtherGroupForming() {
         GroupReport report = port.look(configured.others());
         if (isElecting(report)) {
             LOG.info("the group elects a leader at present: waiting for that, {} s at most", ELECTION.toSeconds());
@@ -140,25 +140,25 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
      * app and store, or the same host, takes precedence. Exemptions are not copied, because they would stop members
      * that run an older freno. Expired rules are copied, because this node's clock may be wrong.
      */
-    void bringRules(InstanceKey leader) throws IOException {
+    void copyRulesToGroup(InstanceKey leader) throws IOException {
         List<Rule> own = StoredGroup.rules(directory.groupOfOne()).rules().all().stream()
                 .filter(rule -> !(rule instanceof Exemption))
                 .toList();
         if (!own.isEmpty()) {
-            Rules there = RulesSnapshot.decode(
+            Rules groupRules = RulesSnapshot.decode(
                             port.query(leader, RaftPeerClient.RULES).toByteArray())
                     .rules();
-            Rules thereInForce = inForce(there);
+            Rules activeGroupRules = inForce(groupRules);
             List<Rule> missing = own.stream()
-                    .filter(rule -> !thereInForce.has(rule) && (isInForce(rule) || !there.has(rule)))
+                    .filter(rule -> !activeGroupRules.has(rule) && (isInForce(rule) || !groupRules.has(rule)))
                     .toList();
             port.submit(
                     leader,
                     missing.stream()
-                            .map(rule -> RuleCommandCodec.encode(command(rule)))
+                            .map(rule -> RuleCommandCodec.encode(toCommand(rule)))
                             .toList());
             LOG.info("{} has brought its rules into the group: {}", configured.name(), keys(missing));
-            Set<Rule> inGroup = new HashSet<>(there.all());
+            Set<Rule> inGroup = new HashSet<>(groupRules.all());
             inGroup.addAll(missing);
             List<Rule> dropped = own.stream()
                     .filter(rule -> isInForce(rule) && !inGroup.contains(rule))
@@ -170,7 +170,7 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
                         configured.name());
             }
         }
-        directory.forgetGroupOfOne();
+        directory.deleteGroupOfOne();
     }
 
     private static List<String> keys(List<Rule> rules) {
@@ -185,7 +185,7 @@ record GroupOfOne(Membership configured, DataDirectory directory, RaftPeerClient
         return rule.isActiveAt(moments.now().epochMillis());
     }
 
-    private static RuleCommand command(Rule rule) {
+    private static RuleCommand toCommand(Rule rule) {
         return switch (rule) {
             case Throttle t ->
                 new RuleCommand.ThrottleApp(

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * Logs the failures of one recurring operation on the MySQL backend: once when they begin, once more if the kind of
  * cause changes, and once on recovery. Not thread-safe.
  */
-final class BackendFailure {
-    private static final Logger LOG = LoggerFactory.getLogger(BackendFailure.class);
+final class BackendErrors {
+    private static final Logger LOG = LoggerFactory.getLogger(BackendErrors.class);
 
     /**
      * MySQL error codes for a missing schema, table, column or collation, for missing privileges, and for a bad login.
@@ -52,20 +52,20 @@ final class BackendFailure {
         return MySqlFailure.of(error).detail();
     }
 
-    private final String what;
-    private final String meanwhile;
+    private final String failureMessage;
+    private final String consequence;
     /** Tracks the current outage. A change in whether the error needs an operator counts as a new outage. */
     private final Outage outage = new Outage();
 
     /**
      * Creates the failure log of one backend operation.
      *
-     * @param what the failure as it is logged, such as "the lease cannot be held"
-     * @param meanwhile the consequence of the failure for this node, appended to the log message
+     * @param failureMessage the failure as it is logged, such as "the lease cannot be held"
+     * @param consequence the consequence of the failure for this node, appended to the log message
      */
-    BackendFailure(String what, String meanwhile) {
-        this.what = what;
-        this.meanwhile = meanwhile;
+    BackendErrors(String failureMessage, String consequence) {
+        this.failureMessage = failureMessage;
+        this.consequence = consequence;
     }
 
     /** An operation on the MySQL backend that may fail. */
@@ -74,7 +74,7 @@ final class BackendFailure {
     }
 
     /** Runs the operation, logs a new failure or a recovery, and returns whether the operation succeeded. */
-    boolean tries(Attempt attempt) {
+    boolean runAndLogFailure(Attempt attempt) {
         try {
             attempt.run();
         } catch (SQLException e) {
@@ -86,16 +86,16 @@ final class BackendFailure {
             if (needsOperator) {
                 LOG.error(
                         "{}: {}. This lasts until the schema or the account is mended: `freno schema` prints the tables. {}",
-                        what,
+                        failureMessage,
                         reason(e),
-                        meanwhile);
+                        consequence);
             } else {
-                LOG.warn("{}: {}. {}", what, reason(e), meanwhile);
+                LOG.warn("{}: {}. {}", failureMessage, reason(e), consequence);
             }
             return false;
         }
         if (outage.ends()) {
-            LOG.info("over: {}", what);
+            LOG.info("over: {}", failureMessage);
         }
         return true;
     }

@@ -17,13 +17,13 @@ import org.slf4j.LoggerFactory;
  * share domain. Confined to one thread, except for {@link #services} and {@link #members}. Leader election and the
  * rules do not depend on these lists.
  */
-final class HealthList {
+final class HeartbeatTable {
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
     static final int MAX_SERVICES = 1000;
 
     private static final DomainServices NONE = new DomainServices(Map.of(), List.of());
-    private static final Logger LOG = LoggerFactory.getLogger(HealthList.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HeartbeatTable.class);
 
     private static final String WRITE =
             "insert into service_health (service_id, domain, share_domain, last_seen_active)"
@@ -42,12 +42,12 @@ final class HealthList {
             + " order by domain limit " + MAX_SERVICES;
     private static final String REMOVE = "delete from service_health where service_id = ? and domain = ?";
 
-    private final Link link;
+    private final BackendConnection link;
     private final GroupMember self;
-    private final BackendFailure failures;
+    private final BackendErrors failures;
     private volatile DomainServices services = NONE;
     private volatile List<Service> seen = List.of();
-    private boolean isMissingSaid;
+    private boolean isMissingTableLogged;
     private boolean hasLeft;
 
     /**
@@ -65,10 +65,10 @@ final class HealthList {
         }
     }
 
-    HealthList(Link link, GroupMember self, String backend) {
+    HeartbeatTable(BackendConnection link, GroupMember self, String backend) {
         this.link = link;
         this.self = self;
-        this.failures = new BackendFailure(
+        this.failures = new BackendErrors(
                 "the services at the " + backend + " cannot be listed",
                 "Status shows none; nothing else depends on it");
     }
@@ -86,10 +86,10 @@ final class HealthList {
             all.put(leader, Service.unknown(leader));
         }
         seen.forEach(service -> all.put(service.id(), service));
-        return all.values().stream().map(service -> member(service, leader)).toList();
+        return all.values().stream().map(service -> toMember(service, leader)).toList();
     }
 
-    private Member member(Service service, @Nullable String leader) {
+    private Member toMember(Service service, @Nullable String leader) {
         boolean isSelf = service.id().equals(self.serviceId());
         return new Member(
                 service.id(),
@@ -102,13 +102,13 @@ final class HealthList {
     }
 
     /** Writes this node's heartbeat and reads those of the other nodes. Blocks for a few seconds at most. */
-    void step() {
+    void exchangeHeartbeats() {
         if (hasLeft) {
             return;
         }
-        boolean isRead = failures.tries(() -> link.run(open -> {
-            Map<String, String> leaders = leaders(open);
-            seen = seen(open);
+        boolean isRead = failures.runAndLogFailure(() -> link.run(open -> {
+            Map<String, String> leaders = readLeaders(open);
+            seen = writeAndReadHeartbeats(open);
             services = new DomainServices(
                     leaders,
                     seen.stream()
@@ -124,7 +124,7 @@ final class HealthList {
         }
     }
 
-    private Map<String, String> leaders(Connection open) throws SQLException {
+    private Map<String, String> readLeaders(Connection open) throws SQLException {
         Map<String, String> leaders = new TreeMap<>();
         if (!self.shareDomain().isEmpty()) {
             Sql.rows(
@@ -137,7 +137,7 @@ final class HealthList {
         return leaders;
     }
 
-    private List<Service> seen(Connection open) throws SQLException {
+    private List<Service> writeAndReadHeartbeats(Connection open) throws SQLException {
         try {
             Sql.run(open, WRITE, self.serviceId(), self.domain(), self.shareDomain());
             return Sql.rows(
@@ -147,17 +147,17 @@ final class HealthList {
                             row.getString(1), row.getInt(2) != 0, Duration.ofSeconds(Math.max(0, row.getLong(3)))),
                     self.domain());
         } catch (SQLException e) {
-            if (BackendFailure.isMissingTable(e)) {
-                return missing();
+            if (BackendErrors.isMissingTable(e)) {
+                return warnOfMissingTable();
             }
             throw e;
         }
     }
 
     /** Logs once that {@code service_health} is missing. The original freno's documentation omits that table. */
-    private List<Service> missing() {
-        if (!isMissingSaid) {
-            isMissingSaid = true;
+    private List<Service> warnOfMissingTable() {
+        if (!isMissingTableLogged) {
+            isMissingTableLogged = true;
             LOG.warn("the backend has no table service_health: no healthy services are listed, all else works."
                     + " `freno schema` prints it");
         }
@@ -170,7 +170,7 @@ final class HealthList {
         try {
             link.run(open -> Sql.run(open, REMOVE, self.serviceId(), self.domain()));
         } catch (SQLException e) {
-            LOG.debug("this node stays in the list for an hour: {}", BackendFailure.reason(e));
+            LOG.debug("this node stays in the list for an hour: {}", BackendErrors.reason(e));
         }
     }
 }

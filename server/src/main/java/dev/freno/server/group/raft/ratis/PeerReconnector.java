@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * <p>Not thread-safe.
  */
-public final class SilentPeers {
+public final class PeerReconnector {
     public static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
     private final InstanceKey self;
@@ -20,7 +20,7 @@ public final class SilentPeers {
     private final Quorum quorum;
     private Set<String> silent = Set.of();
 
-    public SilentPeers(InstanceKey self, RaftNode node, Quorum quorum) {
+    public PeerReconnector(InstanceKey self, RaftNode node, Quorum quorum) {
         this.self = self;
         this.node = node;
         this.quorum = quorum;

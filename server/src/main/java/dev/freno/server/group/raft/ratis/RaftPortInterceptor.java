@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  *       names than those of snapshots are rejected, even from members.
  * </ul>
  */
-final class PeerCalls implements ServerInterceptor {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerCalls.class);
+final class RaftPortInterceptor implements ServerInterceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftPortInterceptor.class);
 
     /** The election RPCs. They are unary, so gRPC runs their handlers when the caller half-closes the call. */
     private static final Set<String> VOTES = Set.of("requestVote", "startLeaderElection");
@@ -59,7 +59,7 @@ final class PeerCalls implements ServerInterceptor {
      * @param onDisk supplies the index of the last log entry that is flushed to disk
      * @param onMessage receives each message from another node before Ratis handles it; must not block
      */
-    PeerCalls(LongSupplier onDisk, Consumer<Object> onMessage) {
+    RaftPortInterceptor(LongSupplier onDisk, Consumer<Object> onMessage) {
         this.onDisk = onDisk;
         this.onMessage = onMessage;
     }
@@ -68,7 +68,7 @@ final class PeerCalls implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         boolean votes = VOTES.contains(String.valueOf(call.getMethodDescriptor().getBareMethodName()));
-        TrueAnswers<Q, A> answers = new TrueAnswers<>(call);
+        DurableReplyCall<Q, A> answers = new DurableReplyCall<>(call);
         return new SimpleForwardingServerCallListener<>(next.startCall(answers, headers)) {
             private boolean refused;
 
@@ -78,7 +78,7 @@ final class PeerCalls implements ServerInterceptor {
                     return;
                 }
                 onMessage.accept(message);
-                if (message instanceof InstallSnapshotRequestProto snapshot && isHarmful(snapshot)) {
+                if (message instanceof InstallSnapshotRequestProto snapshot && hasUnsafePath(snapshot)) {
                     refused = true;
                     answers.close(Status.INVALID_ARGUMENT.withDescription("no name of a snapshot"), new Metadata());
                     // Log only once, because an attacker could repeat the request.
@@ -91,14 +91,14 @@ final class PeerCalls implements ServerInterceptor {
                     // written.
                     super.onMessage(message);
                 } else {
-                    inOrder(() -> super.onMessage(message));
+                    runUnderLock(() -> super.onMessage(message));
                 }
             }
 
             @Override
             public void onHalfClose() {
                 if (votes) {
-                    inOrder(super::onHalfClose);
+                    runUnderLock(super::onHalfClose);
                 } else if (!refused) {
                     super.onHalfClose();
                 }
@@ -106,7 +106,7 @@ final class PeerCalls implements ServerInterceptor {
         };
     }
 
-    private void inOrder(Runnable step) {
+    private void runUnderLock(Runnable step) {
         lock.lock();
         try {
             step.run();
@@ -115,7 +115,7 @@ final class PeerCalls implements ServerInterceptor {
         }
     }
 
-    private static boolean isHarmful(InstallSnapshotRequestProto request) {
+    private static boolean hasUnsafePath(InstallSnapshotRequestProto request) {
         SnapshotChunkProto chunk = request.getSnapshotChunk();
         return request.hasSnapshotChunk()
                 && !(SNAPSHOT_REQUEST.matcher(chunk.getRequestId()).matches()
@@ -129,10 +129,10 @@ final class PeerCalls implements ServerInterceptor {
      * Fails an AppendEntries call instead of acknowledging entries that are not on disk yet. The leader then resends
      * them.
      */
-    private final class TrueAnswers<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private final class DurableReplyCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private boolean over;
 
-        TrueAnswers(ServerCall<Q, A> call) {
+        DurableReplyCall(ServerCall<Q, A> call) {
             super(call);
         }
 

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>After a failure or timeout the connection is aborted, which rolls back any open transaction. The next operation
  * reconnects.
  */
-final class Link {
+final class BackendConnection {
     /** A connection that was used this recently is not validated again, which saves a ping between commands. */
-    private static final long LATELY_NANOS = Duration.ofMillis(400).toNanos();
+    private static final long SKIP_VALIDATION_NANOS = Duration.ofMillis(400).toNanos();
 
     private final Backend backend;
     private final Duration limit;
@@ -35,7 +35,7 @@ final class Link {
      *
      * @param limit the timeout of each operation, and separately of connecting and of each round trip of the login
      */
-    Link(Backend backend, Duration limit) {
+    BackendConnection(Backend backend, Duration limit) {
         this.backend = backend;
         this.limit = limit;
     }
@@ -48,7 +48,7 @@ final class Link {
         if (isClosed) {
             throw new SQLException("the group is closed");
         }
-        MySqlConnection open = connected();
+        MySqlConnection open = ensureConnected();
         // The driver's timeout applies to each round trip; this timeout covers the whole operation.
         CompletableFuture<Void> end = new CompletableFuture<Void>().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
         var _ = end.exceptionally(late -> {
@@ -60,7 +60,7 @@ final class Link {
             answeredNanos = backend.nowNanos();
             return done;
         } catch (SQLException | RuntimeException e) {
-            drop();
+            abortConnection();
             if (end.isCompletedExceptionally()) {
                 throw new SQLException(
                         new SocketTimeoutException(backend + ": no answer within " + limit.toMillis() + " ms"));
@@ -72,22 +72,22 @@ final class Link {
     }
 
     /** Returns a working connection, and reconnects if the server has closed the previous connection or has failed. */
-    private MySqlConnection connected() throws SQLException {
+    private MySqlConnection ensureConnected() throws SQLException {
         MySqlConnection open = connection;
         if (open == null
-                || (backend.nowNanos() - answeredNanos > LATELY_NANOS
+                || (backend.nowNanos() - answeredNanos > SKIP_VALIDATION_NANOS
                         && !open.driver().isValid(1))) {
-            drop();
+            abortConnection();
             open = backend.connect(limit);
             connection = open;
             if (isClosed) {
-                drop();
+                abortConnection();
             }
         }
         return open;
     }
 
-    private void drop() {
+    private void abortConnection() {
         MySqlConnection open = connection;
         connection = null;
         if (open != null) {
@@ -98,6 +98,6 @@ final class Link {
     /** Aborts the running operation and rejects all later operations. May be called from any thread. */
     void close() {
         isClosed = true;
-        drop();
+        abortConnection();
     }
 }

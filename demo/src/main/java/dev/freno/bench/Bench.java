@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command that measures nodes of its own on this machine, with real databases, and prints what it finds. */
+/**
+ * Base class of the {@code freno bench} subcommands, which start freno nodes and databases on this machine, measure
+ * them, and print the results.
+ */
 public abstract class Bench implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -28,20 +31,24 @@ public abstract class Bench implements Callable<Integer> {
     @Mixin
     HelpFlag help = new HelpFlag();
 
-    /** What serves, to be followed by the name of a configuration file. */
-    List<String> serving = serving();
+    /** The command line that starts a freno node. The path of a configuration file must be appended. */
+    List<String> serving = serveCommand();
 
     PrintStream out = System.out;
 
-    /** Refuses options that make no sense. */
-    abstract void check();
+    /** Throws a usage error if a command-line option has an invalid value. */
+    abstract void validateOptions();
 
-    /** @throws BrokenPromiseException if a node did what it never may */
+    /**
+     * Runs the benchmark and prints its results.
+     *
+     * @throws BrokenPromiseException if freno violated one of its guarantees, or a measured job failed
+     */
     abstract void measure() throws Exception;
 
     @Override
     public final Integer call() {
-        check();
+        validateOptions();
         LogLevels.quiet();
         try {
             measure();
@@ -54,33 +61,34 @@ public abstract class Bench implements Callable<Integer> {
         }
     }
 
-    final void atLeast(int least, String option, int value) {
-        demand(value >= least, option + " must be " + least + " or more, not " + value);
+    final void requireAtLeast(int least, String option, int value) {
+        requireOption(value >= least, option + " must be " + least + " or more, not " + value);
     }
 
-    /** Refuses values of {@code --server} that name no database server. */
-    final void demandKnownServers(List<String> servers) {
+    /** Throws a usage error unless each value of {@code --server} is mariadb, postgresql or mysql. */
+    final void requireKnownServers(List<String> servers) {
         for (String server : servers) {
-            demand(
+            requireOption(
                     List.of("mariadb", "postgresql", "mysql").contains(server),
                     "--server: '" + server + "' is none of mariadb, postgresql and mysql");
         }
     }
 
-    final void demand(boolean holds, String message) {
+    final void requireOption(boolean holds, String message) {
         if (!holds) {
             throw new ParameterException(spec.commandLine(), message);
         }
     }
 
-    /** By the command line of this JVM, so that a node runs with the same options and classes. */
-    public static List<String> serving() {
+    /** Builds the command line that starts a freno node with the same JVM options and classes as this process. */
+    public static List<String> serveCommand() {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         String classPath = System.getProperty("java.class.path");
         String first = classPath.split(File.pathSeparator, 2)[0];
-        if (first.endsWith("/freno.jar")) { // installed: a node needs no more, and starts as others do
+        // In an installation, start the node with -jar as in production. A node needs only freno.jar.
+        if (first.endsWith("/freno.jar")) {
             command.removeIf(option -> option.startsWith("--enable-native-access"));
             command.addAll(List.of("-jar", first));
         } else {
@@ -90,23 +98,23 @@ public abstract class Bench implements Callable<Integer> {
         return command;
     }
 
-    /** One that takes several values. */
-    abstract static class OfRounds extends Bench {
+    /** A benchmark that repeats its measurement {@code --rounds} times. */
+    abstract static class RepeatedBench extends Bench {
         @Option(names = "--rounds", description = "How many values are taken (default: ${DEFAULT-VALUE}).")
         int rounds;
 
-        OfRounds(int usual) {
+        RepeatedBench(int usual) {
             rounds = usual;
         }
 
         @Override
-        void check() {
-            atLeast(1, "--rounds", rounds);
+        void validateOptions() {
+            requireAtLeast(1, "--rounds", rounds);
         }
     }
 
-    /** One that can measure another freno, too. */
-    abstract static class BesideAnother extends OfRounds {
+    /** A benchmark that can also measure a second freno program, given by {@code --beside}, for comparison. */
+    abstract static class ComparisonBench extends RepeatedBench {
         @Option(
                 names = "--beside",
                 paramLabel = "COMMAND",
@@ -114,11 +122,11 @@ public abstract class Bench implements Callable<Integer> {
                         + " appended, as in --beside '/path/to/freno --http --config'.")
         Optional<String> beside = Optional.empty();
 
-        BesideAnother(int usual) {
+        ComparisonBench(int usual) {
             super(usual);
         }
 
-        /** By their names in the output. */
+        /** The freno nodes under comparison, keyed by the names that the benchmark prints. */
         record Nodes(Map<String, GroupNode> all) implements AutoCloseable {
             @Override
             public void close() {
@@ -126,7 +134,10 @@ public abstract class Bench implements Callable<Integer> {
             }
         }
 
-        /** Starts a node of this freno, and one of the other if there is one, with the same stores. */
+        /**
+         * Starts a node of this freno and, if {@code --beside} is given, a node of the other freno with the same
+         * stores.
+         */
         final Nodes start(String own, Path directory, String... stores) throws IOException {
             Map<String, GroupNode> nodes = new LinkedHashMap<>();
             nodes.put(own, GroupNode.alone(serving, directory.resolve(own), stores));

@@ -1,6 +1,6 @@
 package dev.freno.bench;
 
-/** A node did what it never may. The message says where to read more. */
+/** Thrown when a benchmark finds a violated guarantee, such as a wrongly allowed check or rows left by a purge. */
 public final class BrokenPromiseException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -27,10 +27,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "change",
         description = "What freno change reads, and how long it takes, beside pt-archiver and a loop.")
-final class ChangeBench extends Bench.OfRounds {
+final class ChangeBench extends Bench.RepeatedBench {
     private static final int CHUNK = 1_000;
 
-    /** A shorter time is within the noise of starting a command, so no ratio is printed for it. */
+    /** Times below this many seconds are within the noise of starting a command, so no ratio is printed for them. */
     private static final double LEAST_SECONDS = 0.1;
 
     /** The start of a command is measured this often, and the shortest time is used. */
@@ -80,37 +80,37 @@ final class ChangeBench extends Bench.OfRounds {
         super(1);
     }
 
-    private interface Tool {
-        /** Deletes these rows. */
+    private interface PurgeTool {
+        /** Deletes all rows of the table that match the SQL condition. */
         void delete(String table, String condition) throws Exception;
     }
 
-    /** What is deleted. */
+    /** The portion of the table that a benchmarked purge deletes. */
     enum Share {
         NIGHTLY,
         HALF,
         ALL,
-        /** Half, while the dead rows of an earlier purge cannot be removed. */
+        /** Deletes half of the table while an open transaction prevents the cleanup of an earlier purge's dead rows. */
         HALF_WITH_AN_OLD_TRANSACTION
     }
 
     /**
-     * The measurements of one run.
+     * The measurements of one purge.
      *
-     * @param readForEach how many rows and index entries the server has read for each deleted row
-     * @param workSeconds the time without the start of the command
-     * @param slowdown how long the last third of the rows took, as a multiple of the second third; 0 if that was not
-     *     watched
+     * @param readForEach how many rows and index entries the server has read per deleted row
+     * @param workSeconds the duration of the purge without the command's startup time
+     * @param slowdown the time for the last third of the rows divided by the time for the second third; 0 if not
+     *     measured
      */
     private record Result(double readForEach, double wholeSeconds, double workSeconds, double slowdown) {}
 
     @Override
-    void check() {
-        super.check();
-        atLeast(1, "--nightly", nightly);
-        sizes.forEach(rows ->
-                demand(rows >= 4 * nightly, "--rows must be at least four times --nightly, and " + rows + " is less"));
-        demandKnownServers(servers);
+    void validateOptions() {
+        super.validateOptions();
+        requireAtLeast(1, "--nightly", nightly);
+        sizes.forEach(rows -> requireOption(
+                rows >= 4 * nightly, "--rows must be at least four times --nightly, and " + rows + " is less"));
+        requireKnownServers(servers);
     }
 
     @Override
@@ -118,7 +118,7 @@ final class ChangeBench extends Bench.OfRounds {
         int mostRows = sizes.stream().mapToInt(rows -> rows).max().orElseThrow();
         Path directory = Files.createTempDirectory("freno-bench-");
         for (String server : servers) {
-            try (PurgedServer purged = PurgedServer.start(server, mySql, mostRows)) {
+            try (PurgeBenchServer purged = PurgeBenchServer.start(server, mySql, mostRows)) {
                 for (int rows : sizes) {
                     compare(purged, rows, tools(purged, directory.resolve("log")));
                 }
@@ -126,8 +126,8 @@ final class ChangeBench extends Bench.OfRounds {
         }
     }
 
-    private Map<String, Tool> tools(PurgedServer server, Path log) {
-        Map<String, Tool> tools = new LinkedHashMap<>();
+    private Map<String, PurgeTool> tools(PurgeBenchServer server, Path log) {
+        Map<String, PurgeTool> tools = new LinkedHashMap<>();
         List<String> freno = serving.subList(0, serving.indexOf("serve"));
         tools.put(
                 "freno change",
@@ -151,8 +151,8 @@ final class ChangeBench extends Bench.OfRounds {
                             List.of(
                                     archiver.get().toString(),
                                     "--source",
-                                    "h=127.0.0.1,P=" + server.port() + ",u=" + PurgedServer.USER + ",D="
-                                            + PurgedServer.DATABASE + ",t=" + table + ",i=" + table + "_created",
+                                    "h=127.0.0.1,P=" + server.port() + ",u=" + PurgeBenchServer.USER + ",D="
+                                            + PurgeBenchServer.DATABASE + ",t=" + table + ",i=" + table + "_created",
                                     "--where",
                                     condition,
                                     "--purge",
@@ -162,7 +162,7 @@ final class ChangeBench extends Bench.OfRounds {
                                     "--no-check-charset",
                                     "--no-version-check")));
         }
-        tools.put("a loop", (table, condition) -> loop(server, table, condition));
+        tools.put("a loop", (table, condition) -> deleteInChunks(server, table, condition));
         return tools;
     }
 
@@ -174,7 +174,7 @@ final class ChangeBench extends Bench.OfRounds {
         }
     }
 
-    private static void loop(PurgedServer server, String table, String condition) throws SQLException {
+    private static void deleteInChunks(PurgeBenchServer server, String table, String condition) throws SQLException {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             String chunk = server.chunk(table, condition, CHUNK);
@@ -185,7 +185,7 @@ final class ChangeBench extends Bench.OfRounds {
         }
     }
 
-    private void compare(PurgedServer server, int rows, Map<String, Tool> tools)
+    private void compare(PurgeBenchServer server, int rows, Map<String, PurgeTool> tools)
             throws SQLException, InterruptedException {
         out.printf(Locale.ROOT, """
 
@@ -200,7 +200,7 @@ final class ChangeBench extends Bench.OfRounds {
                 server.fill(rows, isScattered);
             }
             for (int round = 1; round <= rounds; round++) {
-                for (Map.Entry<String, Tool> tool : tools.entrySet()) {
+                for (Map.Entry<String, PurgeTool> tool : tools.entrySet()) {
                     results.computeIfAbsent(tool.getKey(), _ -> new ArrayList<>())
                             .add(run(server, rows, share, tool.getKey(), tool.getValue()));
                 }
@@ -222,7 +222,7 @@ final class ChangeBench extends Bench.OfRounds {
                 ratio(Percentiles.of(runs, Result::slowdown).median())));
     }
 
-    /** Two cells: the median time of a tool, and freno's as a multiple of it. */
+    /** Formats two table cells: a tool's median time, and freno's median time divided by the tool's. */
     private static String timeAndRatio(List<Result> runs, List<Result> freno, ToDoubleFunction<Result> time) {
         double seconds = Percentiles.of(runs, time).median();
         double frenoSeconds = Percentiles.of(freno, time).median();
@@ -234,24 +234,25 @@ final class ChangeBench extends Bench.OfRounds {
         return value == 0 ? "" : String.format(Locale.ROOT, "%.2f", value);
     }
 
-    private Result run(PurgedServer server, int rows, Share share, String name, Tool tool) throws SQLException {
+    private Result run(PurgeBenchServer server, int rows, Share share, String name, PurgeTool tool)
+            throws SQLException {
         if (share != Share.NIGHTLY) {
             server.fill(rows, isScattered);
         }
         if (share == Share.HALF_WITH_AN_OLD_TRANSACTION) {
             try (Connection old = server.connect()) {
-                PurgedServer.execute(old, server.snapshot());
-                loop(server, "orders", server.oldest(nightly));
-                return run(server, name, tool, server.oldest(rows / 2), true);
+                PurgeBenchServer.execute(old, server.openSnapshotStatements());
+                deleteInChunks(server, "orders", server.oldestRowsCondition(nightly));
+                return run(server, name, tool, server.oldestRowsCondition(rows / 2), true);
             }
         }
         long deleted = share == Share.NIGHTLY ? nightly : share == Share.HALF ? rows / 2 : rows;
-        Result result = run(server, name, tool, server.oldest(deleted), false);
-        server.clean();
+        Result result = run(server, name, tool, server.oldestRowsCondition(deleted), false);
+        server.cleanUpDeletedRows();
         return result;
     }
 
-    private static Result run(PurgedServer server, String name, Tool tool, String condition, boolean isWatched)
+    private static Result run(PurgeBenchServer server, String name, PurgeTool tool, String condition, boolean isWatched)
             throws SQLException {
         String matching = "select count(*) from orders where " + condition;
         double start = IntStream.range(0, STARTS)
@@ -263,7 +264,7 @@ final class ChangeBench extends Bench.OfRounds {
         double seconds;
         double slowdown = 0;
         if (isWatched) {
-            try (ServerWork work = new ServerWork(server)) {
+            try (PurgeProgressSampler work = new PurgeProgressSampler(server)) {
                 seconds = seconds(name, tool, "orders", condition);
                 slowdown = work.slowdown();
             }
@@ -278,7 +279,7 @@ final class ChangeBench extends Bench.OfRounds {
         return new Result((double) read / deleted, seconds, seconds - start, slowdown);
     }
 
-    private static double seconds(String name, Tool tool, String table, String condition) {
+    private static double seconds(String name, PurgeTool tool, String table, String condition) {
         long beganNanos = System.nanoTime();
         try {
             tool.delete(table, condition);

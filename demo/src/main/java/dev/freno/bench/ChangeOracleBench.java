@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 final class ChangeOracleBench extends Bench {
     private static final int PRINTED_VIOLATIONS = 5;
 
-    /** The share of executed jobs varies too much to judge it in a shorter run. */
+    /** With fewer jobs than this, the fraction of jobs that freno accepts varies too much to require a minimum. */
     private static final int JOBS_TO_JUDGE_SHARE = 50;
 
     @Option(names = "--jobs", description = "How many jobs run on each server (default: ${DEFAULT-VALUE}).")
@@ -44,9 +44,9 @@ final class ChangeOracleBench extends Bench {
     Path mySql = Path.of("/");
 
     @Override
-    void check() {
-        atLeast(1, "--jobs", jobs);
-        demandKnownServers(servers);
+    void validateOptions() {
+        requireAtLeast(1, "--jobs", jobs);
+        requireKnownServers(servers);
     }
 
     @Override

@@ -17,13 +17,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Of a node of ours that probes two replicas, of another freno on the same replicas, and of a server that runs already, one after the other in
- * every round.
+ * Measures the throughput, latency and CPU cost of check requests. Each round measures in turn a freno node that probes
+ * two replicas, optionally another freno on the same replicas, and optionally an HTTP server that is already running.
  *
- * <p>The load comes from here, because neither {@code wrk} nor {@code h2load} gets on with answers to HEAD, and {@code ab} speaks HTTP/1.0.
+ * <p>This class generates the load itself, because {@code wrk} and {@code h2load} cannot handle responses to HEAD, and
+ * {@code ab} uses HTTP/1.0.
  */
 @Command(name = "check", description = "Throughput, latency and CPU of checks, beside others.")
-final class CheckBench extends Bench.BesideAnother {
+final class CheckBench extends Bench.ComparisonBench {
     private static final List<Integer> CONNECTIONS = List.of(1, 16, 64);
     private static final int WARM_UP = 5;
     private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -46,9 +47,9 @@ final class CheckBench extends Bench.BesideAnother {
 
     private record Server(String name, InetSocketAddress address, String path, long pid) {}
 
-    private record Way(String method, int connections) {}
+    private record LoadPattern(String method, int connections) {}
 
-    /** Of one server in one round; what is refused counts as answered. */
+    /** The measurements of one HTTP server in one round. Refused checks are included in throughput and latency. */
     private record Sample(double perSecond, double medianMicros, double highMicros, double cpuMicros, long refused) {}
 
     CheckBench() {
@@ -56,10 +57,10 @@ final class CheckBench extends Bench.BesideAnother {
     }
 
     @Override
-    void check() {
-        super.check();
-        atLeast(1, "--seconds", seconds);
-        against.ifPresent(url -> demand(
+    void validateOptions() {
+        super.validateOptions();
+        requireAtLeast(1, "--seconds", seconds);
+        against.ifPresent(url -> requireOption(
                 "http".equals(url.getScheme())
                         && url.getHost() != null
                         && url.getPort() > 0
@@ -73,8 +74,8 @@ final class CheckBench extends Bench.BesideAnother {
                 Nodes nodes = start("ours", lab.directory(), stores(lab))) {
             List<Server> servers = new ArrayList<>();
             nodes.all().forEach((name, node) -> {
-                var _ = node.awaitYes(Stores.CHECK);
-                servers.add(new Server(name, node.http(), Stores.CHECK, node.pid()));
+                var _ = node.awaitHttp200(StoresJson.CHECK);
+                servers.add(new Server(name, node.http(), StoresJson.CHECK, node.pid()));
             });
             against.ifPresent(url -> servers.add(new Server(
                     url.toString(), new InetSocketAddress(url.getHost(), url.getPort()), url.getRawPath(), pid)));
@@ -82,9 +83,9 @@ final class CheckBench extends Bench.BesideAnother {
         }
     }
 
-    /** Readings that come late because of the load are no reason to refuse. */
+    /** Configures a store with generous limits, so that probes delayed by the benchmark's load cause no refusals. */
     private static String stores(LabCluster lab) {
-        return Stores.alone(
+        return StoresJson.alone(
                 "MySQL",
                 lab.probeUser(),
                 "\"ThrottleThreshold\": 60, \"ProbeDeadlineMillis\": 20000, \"FreshnessMillis\": 20000, ",
@@ -92,20 +93,21 @@ final class CheckBench extends Bench.BesideAnother {
     }
 
     private void compare(List<Server> servers) throws IOException {
-        for (Server server : servers) { // what is compiled at run time is compiled now
+        // Warm up each server, so that JIT compilation happens before the measurement.
+        for (Server server : servers) {
             for (String method : List.of("HEAD", "GET")) {
-                var _ = ask(server, new Way(method, 64), seconds * WARM_UP);
+                var _ = sendChecks(server, new LoadPattern(method, 64), seconds * WARM_UP);
             }
         }
-        Map<Way, Map<Server, List<Sample>>> samples = new LinkedHashMap<>();
+        Map<LoadPattern, Map<Server, List<Sample>>> samples = new LinkedHashMap<>();
         for (int round = 1; round <= rounds; round++) {
             for (String method : List.of("HEAD", "GET")) {
                 for (int connections : CONNECTIONS) {
                     for (Server server : servers) {
-                        Way way = new Way(method, connections);
-                        samples.computeIfAbsent(way, _ -> new LinkedHashMap<>())
+                        LoadPattern pattern = new LoadPattern(method, connections);
+                        samples.computeIfAbsent(pattern, _ -> new LinkedHashMap<>())
                                 .computeIfAbsent(server, _ -> new ArrayList<>())
-                                .add(ask(server, way, seconds));
+                                .add(sendChecks(server, pattern, seconds));
                     }
                 }
             }
@@ -115,11 +117,11 @@ final class CheckBench extends Bench.BesideAnother {
                 | asked | server | answers/s | p50 µs | p99 µs | server CPU µs | not 200 |
                 |---|---|---|---|---|---|---|
                 """);
-        samples.forEach((way, byServer) -> byServer.forEach((server, all) -> out.printf(
+        samples.forEach((pattern, byServer) -> byServer.forEach((server, all) -> out.printf(
                 Locale.ROOT,
                 "| %s, %d connections | %s | %,.0f | %,.0f | %,.0f | %.1f | %d |%n",
-                way.method,
-                way.connections,
+                pattern.method,
+                pattern.connections,
                 server.name,
                 Percentiles.of(all, Sample::perSecond).median(),
                 Percentiles.of(all, Sample::medianMicros).median(),
@@ -128,13 +130,13 @@ final class CheckBench extends Bench.BesideAnother {
                 all.stream().mapToLong(Sample::refused).sum())));
     }
 
-    /** Asks on all connections at once, and again as soon as all have their answers, until the time is over. */
-    private static Sample ask(Server server, Way way, int seconds) throws IOException {
+    /** Sends one request on every connection, waits for all responses, and repeats that for the given seconds. */
+    private static Sample sendChecks(Server server, LoadPattern pattern, int seconds) throws IOException {
         List<NodeClient> connections = new ArrayList<>();
         Histogram latencies = new Histogram(3);
         long refused = 0;
         try {
-            for (int i = 0; i < way.connections; i++) {
+            for (int i = 0; i < pattern.connections; i++) {
                 connections.add(new NodeClient(server.address, LIMIT));
             }
             long cpu = ProcessUsage.cpu(server.pid).toNanos();
@@ -142,7 +144,7 @@ final class CheckBench extends Bench.BesideAnother {
             long sent = begin;
             do {
                 for (NodeClient connection : connections) {
-                    connection.send(way.method, server.path);
+                    connection.send(pattern.method, server.path);
                 }
                 for (NodeClient connection : connections) {
                     refused += connection.receive() == 200 ? 0 : 1;

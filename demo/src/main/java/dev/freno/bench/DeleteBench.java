@@ -27,14 +27,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The replica is slow for ten seconds. The rows are deleted by a job that does not ask, by a loop that asks before each chunk, by the same for a
- * store with foresight, by our client, and by tools of others, one after the other in every round. One that fails, leaves rows, or takes longer
- * than five minutes is a broken promise.
+ * Measures replication lag during a bulk DELETE while the replica is slow for ten seconds. Each round deletes the rows
+ * with an unthrottled loop, a loop that sends a check before each chunk, the same loop on a store with
+ * {@code Foresight}, freno's Java client, and any third-party tools. The benchmark fails if a job fails, leaves rows,
+ * or takes longer than five minutes.
  */
 @Command(
         name = "delete",
         description = "How far a slow replica falls behind a bulk DELETE, by who does it and how it asks.")
-final class DeleteBench extends Bench.OfRounds {
+final class DeleteBench extends Bench.RepeatedBench {
     private static final String TABLE = "bulk.old_rows";
     private static final int CHUNK = 1_000;
     private static final Duration REFUSED_PAUSE = Duration.ofMillis(250);
@@ -46,7 +47,9 @@ final class DeleteBench extends Bench.OfRounds {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Duration INTERVAL = Duration.ofMillis(4);
 
-    /** In one statement. The replica catches up after each, so that it never takes long. */
+    /**
+     * The rows per INSERT when the table is filled. The replica catches up after each INSERT, so each wait is short.
+     */
     private static final int FILLED_AT_ONCE = 50_000;
 
     @Option(names = "--rows", description = "How many (default: ${DEFAULT-VALUE}).")
@@ -66,7 +69,7 @@ final class DeleteBench extends Bench.OfRounds {
     }
 
     private interface Job {
-        /** Returns when no row is left. Ends early if the thread is interrupted. */
+        /** Deletes all rows of the table. Ends early if the thread is interrupted. */
         void run() throws Exception;
     }
 
@@ -84,22 +87,22 @@ final class DeleteBench extends Bench.OfRounds {
     }
 
     @Override
-    void check() {
-        super.check();
-        atLeast(1, "--rows", rows);
+    void validateOptions() {
+        super.validateOptions();
+        requireAtLeast(1, "--rows", rows);
     }
 
     @Override
     void measure() throws IOException, InterruptedException {
         try (LabCluster lab = LabCluster.start(LabConfig.of(1))) {
-            List<String> hosts = Stores.addresses(lab.replicas());
-            String stores = Stores.of(
+            List<String> hosts = StoresJson.addresses(lab.replicas());
+            String stores = StoresJson.of(
                     "MySQL",
                     lab.probeUser(),
                     "\"ThrottleThreshold\": 1, ",
                     List.of(
-                            Stores.store(Stores.NAME, "", hosts),
-                            Stores.store("foresight", "\"Foresight\": true, ", hosts)));
+                            StoresJson.store(StoresJson.NAME, "", hosts),
+                            StoresJson.store("foresight", "\"Foresight\": true, ", hosts)));
             try (GroupNode node = GroupNode.alone(serving, lab.directory().resolve("node"), stores)) {
                 compare(lab, node);
             }
@@ -108,23 +111,23 @@ final class DeleteBench extends Bench.OfRounds {
 
     private void compare(LabCluster lab, GroupNode node) throws InterruptedException {
         Map<String, Job> jobs = new LinkedHashMap<>();
-        jobs.put("none", () -> loop(lab, node, null));
-        jobs.put("naive", () -> loop(lab, node, "/check/naive/mysql/" + Stores.NAME));
-        jobs.put("foresight", () -> loop(lab, node, "/check/foresight/mysql/foresight"));
+        jobs.put("none", () -> deleteInChunks(lab, node, null));
+        jobs.put("naive", () -> deleteInChunks(lab, node, "/check/naive/mysql/" + StoresJson.NAME));
+        jobs.put("foresight", () -> deleteInChunks(lab, node, "/check/foresight/mysql/foresight"));
         jobs.put(
                 "client",
                 () -> ChunkedJob.on(
                                 TABLE,
                                 lab.primary()::connect,
-                                Freno.at(node.url()).throttler("client", "mysql/" + Stores.NAME))
+                                Freno.at(node.url()).throttler("client", "mysql/" + StoresJson.NAME))
                         .withListener(progress -> {})
                         .run("delete from " + TABLE + " where {chunk}"));
-        tools.forEach(tool -> jobs.put(name(tool), () -> runTool(lab, node, tool)));
+        tools.forEach(tool -> jobs.put(programName(tool), () -> runTool(lab, node, tool)));
         Map<String, List<Result>> results = new LinkedHashMap<>();
         for (int round = 1; round <= rounds; round++) {
             for (Map.Entry<String, Job> job : jobs.entrySet()) {
                 fill(lab);
-                node.awaitYes(Stores.CHECK);
+                node.awaitHttp200(StoresJson.CHECK);
                 double before = requests(node, job.getKey());
                 Result result = run(lab, job.getKey(), job.getValue(), () -> requests(node, job.getKey()) - before);
                 results.computeIfAbsent(job.getKey(), _ -> new ArrayList<>()).add(result);
@@ -144,7 +147,7 @@ final class DeleteBench extends Bench.OfRounds {
                 .row(job)));
     }
 
-    /** One run, until the job is done and the replica has caught up. */
+    /** Runs one delete job, and samples the replica's lag until the job is done and the replica has caught up. */
     private static Result run(LabCluster lab, String name, Job job, DoubleSupplier requests)
             throws InterruptedException {
         FutureTask<Long> work = new FutureTask<>(() -> {
@@ -205,7 +208,7 @@ final class DeleteBench extends Bench.OfRounds {
         }
     }
 
-    /** How many checks this app has asked so far. */
+    /** Returns how many checks the app has sent so far, according to the node's {@code /metrics}. */
     private static double requests(GroupNode node, String app) {
         Pattern line = Pattern.compile(
                 "^freno_checks_total\\{.*app=\"" + Pattern.quote(app) + "\".*} (\\S+)$", Pattern.MULTILINE);
@@ -215,8 +218,11 @@ final class DeleteBench extends Bench.OfRounds {
                 .sum();
     }
 
-    /** The loop that most people write: a chunk, and the next one, with a pause where the answer is not 200. */
-    private static void loop(LabCluster lab, GroupNode node, @Nullable String check)
+    /**
+     * Deletes the rows with a typical hand-written loop, which sleeps before a chunk until the check returns HTTP 200.
+     * If {@code check} is null, the loop is unthrottled.
+     */
+    private static void deleteInChunks(LabCluster lab, GroupNode node, @Nullable String check)
             throws SQLException, InterruptedException {
         try (NodeClient client = new NodeClient(node.http(), Duration.ofSeconds(2));
                 Connection connection = lab.primary().connect();
@@ -234,8 +240,8 @@ final class DeleteBench extends Bench.OfRounds {
         }
     }
 
-    /** The program's name: the first word that sets no variable. */
-    private static String name(String tool) {
+    /** Extracts the program name from a shell command: the first word that is not a variable assignment. */
+    private static String programName(String tool) {
         return Stream.of(tool.strip().split("\\s+"))
                 .filter(word -> !word.matches("\\w+=.*"))
                 .findFirst()
@@ -248,8 +254,8 @@ final class DeleteBench extends Bench.OfRounds {
         List<String> words = List.of(
                 "/usr/bin/env",
                 "FRENO_URL=" + node.url(),
-                "FRENO_STORE=" + Stores.NAME,
-                "FRENO_APP=" + name(tool),
+                "FRENO_STORE=" + StoresJson.NAME,
+                "FRENO_APP=" + programName(tool),
                 "DB_HOST=" + lab.primary().host(),
                 "DB_PORT=" + lab.primary().port(),
                 "DB_USER=" + lab.rootUser().name(),

@@ -17,15 +17,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 
-/** And what a client notices of a planned restart. */
+/**
+ * Measures how long checks fail after the raft leader is killed, frozen, partitioned or stopped, and how many checks a
+ * client loses during a planned restart of the leader.
+ */
 @Command(name = "failover", description = "From the end of a group's leader to the first 200 from another node.")
-final class FailoverBench extends Bench.OfRounds {
+final class FailoverBench extends Bench.RepeatedBench {
     private static final String CHECK = "/check/failover/mysql/" + FaultSuite.STEADY;
     private static final long SETTLE_NANOS = Duration.ofSeconds(2).toNanos();
     private static final Duration ANSWER_LIMIT = Duration.ofMillis(200);
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Over which each node is asked in turn, so that a request that hangs hides no success of later ones. */
+    /** The number of parallel connections that poll each node, so that one hanging request does not hide a recovery. */
     private static final int CONNECTIONS = 2;
 
     FailoverBench() {
@@ -37,37 +40,40 @@ final class FailoverBench extends Bench.OfRounds {
         try (LabCluster lab = LabCluster.start(LabConfig.of(2));
                 NodeGroup group =
                         new NodeGroup(Collections.nCopies(3, serving), FaultSuite.stores(lab), lab.directory())) {
-            Map<String, Consumer<GroupNode>> blows = new LinkedHashMap<>();
-            blows.put("killed", GroupNode::kill);
-            blows.put("frozen", GroupNode::freeze);
-            blows.put(
+            Map<String, Consumer<GroupNode>> faults = new LinkedHashMap<>();
+            faults.put("killed", GroupNode::kill);
+            faults.put("frozen", GroupNode::freeze);
+            faults.put(
                     "cut off",
                     leader -> group.wires(leader.number())
                             .forEach(wire -> wire.proxy().cut()));
-            blows.put("stopped in order", leader -> leader.end("TERM"));
-            blows.forEach((name, blow) -> {
+            faults.put("stopped in order", leader -> leader.end("TERM"));
+            faults.forEach((name, fault) -> {
                 List<Double> millis = new ArrayList<>();
                 for (int round = 0; round < rounds; round++) {
-                    GroupNode leader = settled(group);
+                    GroupNode leader = awaitStableLeader(group);
                     long begin = System.nanoTime();
-                    blow.accept(leader);
-                    millis.add((firstYesOfAnother(group, leader) - begin) / 1e6);
-                    giveBack(leader, group);
+                    fault.accept(leader);
+                    millis.add((awaitAllowedCheckOnOtherNode(group, leader) - begin) / 1e6);
+                    restoreNode(leader, group);
                 }
                 out.println("leader " + name + " to the first 200 from another node: " + new Percentiles(millis));
             });
-            restart(group);
+            measureGracefulRestarts(group);
         }
     }
 
-    /** Lets things come to rest, for a time of chance, so that no rhythm of the group's own meets ours; the leader then. */
-    private static GroupNode settled(NodeGroup group) {
-        group.awaitLeader().awaitYes(CHECK);
+    /**
+     * Waits for a stable raft leader and returns that node. The wait has a random length, so that faults are not
+     * synchronized with the raft group's timers.
+     */
+    private static GroupNode awaitStableLeader(NodeGroup group) {
+        group.awaitLeader().awaitHttp200(CHECK);
         LockSupport.parkNanos(SETTLE_NANOS + ThreadLocalRandom.current().nextLong(SETTLE_NANOS));
         return group.awaitLeader();
     }
 
-    private static void giveBack(GroupNode leader, NodeGroup group) {
+    private static void restoreNode(GroupNode leader, NodeGroup group) {
         group.healNetwork();
         leader.thaw();
         if (!leader.isWanted()) {
@@ -77,13 +83,14 @@ final class FailoverBench extends Bench.OfRounds {
         group.awaitAll();
     }
 
-    /** When the first check that is sent from now on is answered by 200. */
-    private static long firstYesOfAnother(NodeGroup group, GroupNode leader) {
+    /** Polls all nodes except the old leader, and returns the {@code nanoTime} of the first HTTP 200 for a check. */
+    private static long awaitAllowedCheckOnOtherNode(NodeGroup group, GroupNode leader) {
         List<CompletableFuture<Long>> asking = new ArrayList<>();
         AtomicBoolean found = new AtomicBoolean();
         for (GroupNode node : group.nodes()) {
             for (int i = 0; i < CONNECTIONS && node != leader; i++) {
-                asking.add(CompletableFuture.supplyAsync(() -> firstYes(node, found), Thread::startVirtualThread));
+                asking.add(
+                        CompletableFuture.supplyAsync(() -> pollUntilAllowed(node, found), Thread::startVirtualThread));
             }
         }
         long first = asking.stream().mapToLong(CompletableFuture::join).min().orElseThrow();
@@ -93,8 +100,11 @@ final class FailoverBench extends Bench.OfRounds {
         return first;
     }
 
-    /** Asks once a millisecond, until anybody has a 200. */
-    private static long firstYes(GroupNode node, AtomicBoolean found) {
+    /**
+     * Sends a check every millisecond until any polling thread gets HTTP 200. Returns the {@code nanoTime} of this
+     * thread's HTTP 200, or {@code Long.MAX_VALUE} if this thread got none.
+     */
+    private static long pollUntilAllowed(GroupNode node, AtomicBoolean found) {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         try (NodeClient client = new NodeClient(node.http(), ANSWER_LIMIT)) {
             while (!found.get() && System.nanoTime() < deadline) {
@@ -109,8 +119,11 @@ final class FailoverBench extends Bench.OfRounds {
         }
     }
 
-    /** A client checks ten times a second, through one node after the other, and tries a refused check once more at the next. */
-    private void restart(NodeGroup group) {
+    /**
+     * Restarts the leader gracefully while a client sends ten checks a second to the nodes in turn. The client retries
+     * a refused check once, on the next node.
+     */
+    private void measureGracefulRestarts(NodeGroup group) {
         int checks = 0;
         int retried = 0;
         int failed = 0;
@@ -118,12 +131,12 @@ final class FailoverBench extends Bench.OfRounds {
                 .map(node -> new NodeClient(node.http(), Duration.ofSeconds(1)))
                 .toList();
         for (int round = 0; round < rounds; round++) {
-            GroupNode leader = settled(group);
+            GroupNode leader = awaitStableLeader(group);
             CompletableFuture<Void> restart = CompletableFuture.runAsync(
                     () -> {
                         LockSupport.parkNanos(SETTLE_NANOS / 2);
                         leader.end("TERM");
-                        giveBack(leader, group);
+                        restoreNode(leader, group);
                         LockSupport.parkNanos(SETTLE_NANOS / 2);
                     },
                     Thread::startVirtualThread);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The {@link FaultSuite} with databases of its own. If there were violations, the last calls and the logs are kept. */
+/** Starts databases and runs the {@link FaultSuite}. After a violation, the latest requests and the logs are kept. */
 @Command(name = "faults", description = "Hurt a group of three in every way, and look for broken promises.")
 final class FaultsBench extends Bench {
     private static final int MAX_MINUTES = (int) Duration.ofDays(7).toMinutes();
@@ -33,9 +33,9 @@ final class FaultsBench extends Bench {
     private Optional<Path> other = Optional.empty();
 
     @Override
-    void check() {
-        atLeast(1, "--minutes", minutes);
-        demand(minutes <= MAX_MINUTES, "--minutes must be " + MAX_MINUTES + " or less, not " + minutes);
+    void validateOptions() {
+        requireAtLeast(1, "--minutes", minutes);
+        requireOption(minutes <= MAX_MINUTES, "--minutes must be " + MAX_MINUTES + " or less, not " + minutes);
     }
 
     @Override

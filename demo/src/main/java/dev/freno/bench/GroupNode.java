@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A freno as a process of its own, in a {@link NodeGroup} or alone: it is started, hurt and started again, on the same ports and data.
- * Thread-safe; its calls block for some milliseconds, where nothing else is said.
+ * A freno node that runs as a child process, alone or in a {@link NodeGroup}. The node can be frozen, killed and
+ * restarted with the same ports and data. Thread-safe; methods block for some milliseconds unless documented otherwise.
  */
 public final class GroupNode extends ServerProcess implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
@@ -28,10 +28,10 @@ public final class GroupNode extends ServerProcess implements AutoCloseable {
     private final List<String> command;
 
     /**
-     * Writes its configuration, and starts nothing.
+     * Writes the node's configuration file, but does not start the process.
      *
-     * @param serving what serves, to be followed by the name of a configuration file
-     * @param directory where its configuration, data and log are put
+     * @param serving the command line that starts a node; the path of the configuration file is appended
+     * @param directory the directory for the node's configuration, raft data and log
      */
     GroupNode(int number, int port, List<String> serving, Path directory, String config) throws IOException {
         super("node " + number, port);
@@ -42,9 +42,10 @@ public final class GroupNode extends ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts a group of one, ours or another freno that takes the same configuration; it is not ready yet when this returns.
+     * Starts a single node of this freno, or of another freno that accepts the same configuration. Returns without
+     * waiting until the node is ready.
      *
-     * @param stores members of the JSON object {@code Stores}: see {@link Stores}
+     * @param stores members of the configuration's JSON object {@code Stores}, as built by {@link StoresJson}
      */
     public static GroupNode alone(List<String> serving, int port, Path directory, String... stores) throws IOException {
         GroupNode node = new GroupNode(1, port, serving, directory, """
@@ -55,7 +56,7 @@ public final class GroupNode extends ServerProcess implements AutoCloseable {
         return node;
     }
 
-    /** The same on a free port. */
+    /** Starts a single freno node on a free port, without waiting until the node is ready. */
     static GroupNode alone(List<String> serving, Path directory, String... stores) throws IOException {
         return alone(serving, FreePorts.next(), directory, stores);
     }
@@ -70,17 +71,17 @@ public final class GroupNode extends ServerProcess implements AutoCloseable {
         return NodeClient.once(this, "/lb-check").status() == 200;
     }
 
-    /** From 1. */
+    /** Returns the node's number within its group, counted from 1. */
     public int number() {
         return number;
     }
 
-    /** Its configuration file. */
+    /** Returns the path of the node's configuration file. */
     public Path config() {
         return directory.resolve("freno.conf.json");
     }
 
-    /** Where it serves HTTP; no proxy is in between. */
+    /** Returns the node's direct HTTP address, which bypasses the fault-injecting proxies. */
     public InetSocketAddress http() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port());
     }
@@ -89,17 +90,17 @@ public final class GroupNode extends ServerProcess implements AutoCloseable {
         return "http://" + address();
     }
 
-    /** Whether it has ended although nobody wanted it to. */
+    /** Returns true if the node's process has exited without being stopped or killed on purpose. */
     public boolean hasDied() {
         return isWanted() && !isAlive();
     }
 
-    /** Asks every few milliseconds until 200 comes, and returns the instant of its arrival, by {@link System#nanoTime()}. */
-    public long awaitYes(String path) {
+    /** Polls the HTTP path until the node returns 200, and returns the {@link System#nanoTime()} of that response. */
+    public long awaitHttp200(String path) {
         return await(path).endNanos();
     }
 
-    /** Asks every few milliseconds until 200 comes. */
+    /** Polls the HTTP path every few milliseconds until the node returns 200, and returns that response. */
     TimedAnswer await(String path) {
         TimedAnswer answer = Eventually.eventually(
                 "an answer to " + path,
@@ -113,10 +114,10 @@ public final class GroupNode extends ServerProcess implements AutoCloseable {
     }
 
     /**
-     * The ratios of the rules that it lists, by the names of throttled apps and skipped hosts; a skipped host counts as throttled
-     * at a ratio of 1.
+     * Returns the throttle ratio of each throttled app and skipped host that the node lists. A skipped host has the
+     * ratio 1.
      *
-     * @throws IllegalStateException if it does not answer
+     * @throws IllegalStateException if the node does not return the lists
      */
     public Map<String, Double> rules() {
         Map<String, Double> rules = new TreeMap<>();

@@ -17,22 +17,22 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 
 /**
- * The usual metric, held to the {@linkplain TrueLag truth}: how far it is above, how many checks were allowed while a replica was behind by more
- * than the threshold, and for how long others were refused although none was. Another freno can be asked beside, about the same servers at the
- * same time.
+ * Compares freno's default lag metric with the {@linkplain TrueLag true lag} under various replication faults. Reports
+ * the measurement error, how many checks were allowed while the lag exceeded the threshold, and for how long checks
+ * were refused needlessly. A second freno can be measured on the same servers at the same time.
  */
 @Command(
         name = "lag",
         description =
                 "How far the lag is from the truth in all that replicas suffer from, and what that does to checks.")
-final class LagBench extends Bench.BesideAnother {
+final class LagBench extends Bench.ComparisonBench {
     private static final Duration THRESHOLD = Duration.ofSeconds(1);
     private static final Duration INTERVAL = Duration.ofMillis(5);
     private static final String CHECK = "/check/bench/mysql/";
     private static final Pattern READING = Pattern.compile("(?:200|429),\"Value\":([0-9.E-]+).*\"AgeMillis\":([0-9]+)");
 
-    /** What is done to the servers of a store. */
-    private record Event(String name, String store, Runnable action) {}
+    /** A replication fault or other situation to create, and the store whose checks are evaluated meanwhile. */
+    private record Situation(String name, String store, Runnable action) {}
 
     LagBench() {
         super(3);
@@ -43,15 +43,15 @@ final class LagBench extends Bench.BesideAnother {
         try (LabCluster lab = LabCluster.start(LabConfig.of(2));
                 FaultProxy link = FaultProxy.to(lab.primary().port());
                 TrueLag truth = new TrueLag(lab, INTERVAL);
-                Nodes nodes = start("freno", lab.directory(), stores(Stores.addresses(lab.servers()), lab))) {
+                Nodes nodes = start("freno", lab.directory(), stores(StoresJson.addresses(lab.servers()), lab))) {
             Map<String, NodeClient> clients = new LinkedHashMap<>();
             nodes.all().forEach((name, node) -> clients.put(name, new NodeClient(node.http(), Duration.ofMinutes(1))));
-            for (Event event : events(lab, link)) {
+            for (Situation event : situations(lab, link)) {
                 for (int round = 0; round < rounds; round++) {
-                    nodes.all().values().forEach(node -> node.awaitYes(CHECK + "replicas"));
+                    nodes.all().values().forEach(node -> node.awaitHttp200(CHECK + "replicas"));
                     Map<String, List<TimedAnswer>> answers = new LinkedHashMap<>();
                     CompletableFuture<Void> done = CompletableFuture.runAsync(event.action, Thread::startVirtualThread)
-                            .thenRunAsync(LagBench::rest);
+                            .thenRunAsync(LagBench::waitFourSeconds);
                     while (!done.isDone()) {
                         clients.forEach((name, client) -> answers.computeIfAbsent(name, _ -> new ArrayList<>())
                                 .add(client.get(CHECK + event.store)));
@@ -60,61 +60,66 @@ final class LagBench extends Bench.BesideAnother {
                     done.join();
                     lab.healAll();
                     truth.awaitKnown();
-                    answers.forEach(
-                            (name, told) -> out.printf("%s, %s: %s%n", event.name, name, compare(told, truth, lab)));
+                    answers.forEach((name, responses) ->
+                            out.printf("%s, %s: %s%n", event.name, name, compareWithTrueLag(responses, truth, lab)));
                 }
             }
         }
     }
 
     private static String stores(List<String> all, LabCluster lab) {
-        return Stores.of(
+        return StoresJson.of(
                 "MySQL",
                 lab.probeUser(),
                 "\"ThrottleThreshold\": 1, ",
                 List.of(
-                        Stores.store("all", "", all),
-                        Stores.store("replicas", "", all.subList(1, 3)),
-                        Stores.store("last", "", all.subList(2, 3))));
+                        StoresJson.store("all", "", all),
+                        StoresJson.store("replicas", "", all.subList(1, 3)),
+                        StoresJson.store("last", "", all.subList(2, 3))));
     }
 
-    private static List<Event> events(LabCluster lab, FaultProxy link) {
+    private static List<Situation> situations(LabCluster lab, FaultProxy link) {
         String channel = "change master 'old' to master_host='127.0.0.1', master_user='x', master_port=" + link.port();
         return List.of(
-                new Event("normal writes", "replicas", () -> {}),
-                new Event("nothing written", "replicas", lab.heartbeat()::pause),
-                new Event("applier stopped", "replicas", () -> around(lab, "stop slave sql_thread", "start slave")),
-                new Event("replication stopped", "replicas", () -> around(lab, "stop slave", "start slave")),
-                new Event("delay of 1 s", "replicas", () -> lab.delayReplica(1, THRESHOLD)),
-                new Event("slow link", "replicas", () -> lab.limitReplica(1, 5)),
-                new Event("dead link", "replicas", () -> {
+                new Situation("normal writes", "replicas", () -> {}),
+                new Situation("nothing written", "replicas", lab.heartbeat()::pause),
+                new Situation(
+                        "applier stopped",
+                        "replicas",
+                        () -> executeAroundPause(lab, "stop slave sql_thread", "start slave")),
+                new Situation(
+                        "replication stopped", "replicas", () -> executeAroundPause(lab, "stop slave", "start slave")),
+                new Situation("delay of 1 s", "replicas", () -> lab.delayReplica(1, THRESHOLD)),
+                new Situation("slow link", "replicas", () -> lab.limitReplica(1, 5)),
+                new Situation("dead link", "replicas", () -> {
                     link.heal();
                     lab.redirectReplica(1, link.port());
-                    rest();
+                    waitFourSeconds();
                     link.hang();
                 }),
-                new Event("replica of a stopped one", "last", () -> {
+                new Situation("replica of a stopped one", "last", () -> {
                     lab.redirectReplica(1, lab.replica(0).port());
-                    rest();
+                    waitFourSeconds();
                     lab.stallReplica(0);
                 }),
-                new Event("primary frozen", "replicas", lab::freezePrimary),
-                new Event("primary listed", "all", () -> {}),
-                new Event("replica promoted", "replicas", () -> lab.promote(0)),
-                new Event("unused channel", "replicas", () -> around(lab, channel, "reset slave 'old' all")));
+                new Situation("primary frozen", "replicas", lab::freezePrimary),
+                new Situation("primary listed", "all", () -> {}),
+                new Situation("replica promoted", "replicas", () -> lab.promote(0)),
+                new Situation(
+                        "unused channel", "replicas", () -> executeAroundPause(lab, channel, "reset slave 'old' all")));
     }
 
-    private static void around(LabCluster lab, String before, String after) {
+    private static void executeAroundPause(LabCluster lab, String before, String after) {
         lab.replica(1).execute(before);
-        rest();
+        waitFourSeconds();
         lab.replica(1).execute(after);
     }
 
-    private static void rest() {
+    private static void waitFourSeconds() {
         LockSupport.parkNanos(Duration.ofSeconds(4).toNanos());
     }
 
-    private static String compare(List<TimedAnswer> answers, TrueLag truth, LabCluster lab) {
+    private static String compareWithTrueLag(List<TimedAnswer> answers, TrueLag truth, LabCluster lab) {
         int wrong = 0;
         long refusedNanos = 0;
         long sinceNanos = Long.MAX_VALUE;
@@ -123,7 +128,7 @@ final class LagBench extends Bench.BesideAnother {
             long sent = answer.sentNanos();
             long end = answer.endNanos();
             Duration least = truth.atLeast(lab.replicas(), sent, end);
-            // Of a primary that does not answer, nobody knows what it has written.
+            // An unreachable primary may have committed unknown writes, so checks must be refused then as well.
             boolean isBad = least.compareTo(THRESHOLD) > 0
                     || truth.silence(lab.primary(), sent).compareTo(THRESHOLD) > 0;
             wrong += answer.status() == 200 && isBad ? 1 : 0;
@@ -134,7 +139,7 @@ final class LagBench extends Bench.BesideAnother {
                 double value = 1e9 * Double.parseDouble(reading.group(1));
                 long age = Duration.ofMillis(Long.parseLong(reading.group(2))).toNanos();
                 Duration most = truth.atMost(lab.replicas(), sent - age, end - age);
-                // It is below the truth if that has grown by more than the time since.
+                // The reported lag counts as too low only if the true lag exceeds it by more than the reading's age.
                 double below = Math.min(0, value + end - sent + age - least.toNanos());
                 errors.add((Math.max(0, value - most.toNanos()) + below) / 1e6);
             }

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one server that keeps its connection, and makes a new one after anything went wrong. Unlike the JDK's client it never sends a
- * request twice, and each answer as a whole has a deadline. For one thread.
+ * A minimal HTTP client that keeps one connection to one server, and reconnects after an error. Unlike the JDK's
+ * client, this client never resends a request, and applies its timeout to the whole response. Not thread-safe.
  */
 public final class NodeClient implements AutoCloseable {
     private static final Duration MOMENT = Duration.ofMillis(500);
@@ -32,20 +32,24 @@ public final class NodeClient implements AutoCloseable {
     private int filled;
     private int bodyStart;
 
-    /** @param limit after which a request is given up */
+    /**
+     * Creates a client that connects on its first request.
+     *
+     * @param limit the timeout of each request, including the whole response
+     */
     public NodeClient(InetSocketAddress address, Duration limit) {
         this.address = address;
         this.limitNanos = limit.toNanos();
     }
 
-    /** One request on a connection of its own, given up after a moment. */
+    /** Sends one GET request on a new connection, with a timeout of half a second. */
     public static TimedAnswer once(GroupNode node, String path) {
         try (NodeClient client = new NodeClient(node.http(), MOMENT)) {
             return client.get(path);
         }
     }
 
-    /** Asks, and waits for the whole answer. Never throws for what the network or the node does. */
+    /** Sends a GET request and waits for the whole response. An I/O error is returned as status 0, not thrown. */
     public TimedAnswer get(String path) {
         long begin = System.nanoTime();
         try {
@@ -60,7 +64,7 @@ public final class NodeClient implements AutoCloseable {
         }
     }
 
-    /** Sends a request without a body. After an error the client has to be closed. */
+    /** Sends an HTTP request without a body. After an exception, the caller must close this client. */
     void send(String method, String path) throws IOException {
         sentNanos = System.nanoTime();
         hasBody = !method.equals("HEAD");
@@ -68,7 +72,7 @@ public final class NodeClient implements AutoCloseable {
         connected().getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Waits for the answer to that, and returns its status. */
+    /** Waits for the response to the request that was sent last, and returns the HTTP status. */
     int receive() throws IOException {
         filled = 0;
         String text;
@@ -132,13 +136,13 @@ public final class NodeClient implements AutoCloseable {
         return (int) Math.max(1, nanos / 1_000_000);
     }
 
-    /** Lets the connection go; the next request makes a new one. */
+    /** Closes the connection. The client stays usable: the next request reconnects. */
     @Override
     public void close() {
         try (Socket _ = socket) {
             socket = null;
         } catch (IOException e) {
-            // it is gone either way
+            // The socket is discarded even if closing fails.
         }
     }
 }

@@ -20,54 +20,60 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A raft group of processes, and the network between them, for raft and for HTTP, as proxies: one of each for every ordered pair of nodes. Node i
- * reaches node j under an address of their own, {@code 127.77.i.j}; its own is {@code 127.77.i.i}. Each node has names for the others that lead
- * there, by a hosts file of its own, so neither root nor network namespaces are needed. Nodes count from 1. Thread-safe.
+ * A raft group of freno processes whose network can be disrupted. Every ordered pair of nodes has one proxy for raft
+ * and one for HTTP. Node i reaches node j at {@code 127.77.i.j}, and binds {@code 127.77.i.i} itself. Each node has its
+ * own hosts file that maps the other nodes' names to these addresses, so neither root nor network namespaces are
+ * needed. Nodes are numbered from 1. Thread-safe.
  */
 public final class NodeGroup implements AutoCloseable {
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(90);
 
-    private final List<Wire> wires = new ArrayList<>();
+    private final List<ProxyLink> wires = new ArrayList<>();
     private final List<GroupNode> nodes = new ArrayList<>();
 
-    /** The connections that node {@code from} makes to node {@code to}. */
-    public record Wire(int from, int to, FaultProxy proxy) {
-        /** What this one of the two sends. */
+    /** A proxy that carries the connections which node {@code from} opens to node {@code to}. */
+    public record ProxyLink(int from, int to, FaultProxy proxy) {
+        /** Returns the direction of the proxy's traffic that the given node sends. */
         public Flow of(int node) {
             return from == node ? proxy.forth() : proxy.back();
         }
 
-        /** What it gets. */
+        /** Returns the direction of the proxy's traffic that the given node receives. */
         public Flow towards(int node) {
             return from == node ? proxy.back() : proxy.forth();
         }
     }
 
     /**
-     * Starts a group and returns when one of the nodes leads and the others follow it; all files go into the directory. A
-     * node that still looks for a new group is none that the group could lose, so another one must not be hurt.
+     * Starts a raft group, and returns when one node is the leader and all others are followers. Faults must not be
+     * injected earlier, because a node that has not joined yet cannot help to form a majority.
      *
-     * @param serving what serves on each node, to be followed by the name of a configuration file
-     * @param stores a member of the JSON object {@code Stores}
+     * @param serving for each node, the command line that starts it; the path of a configuration file is appended
+     * @param stores a member of the configuration's JSON object {@code Stores}
      */
     public NodeGroup(List<List<String>> serving, String stores, Path directory) throws IOException {
         int size = serving.size();
         int raft = FreePorts.next();
         int advertised = FreePorts.next();
         String secret = GroupSecret.random().reveal();
-        String members = each(size, node -> "\"n" + node + ":" + raft + "\"", ", ");
+        String members = joinForEachNode(size, node -> "\"n" + node + ":" + raft + "\"", ", ");
         for (int number = 1; number <= size; number++) {
             int self = number;
             int http = FreePorts.next();
             for (int from = 1; from <= size; from++) {
                 if (from != self) {
                     InetSocketAddress served = new InetSocketAddress(InetAddress.getLoopbackAddress(), http);
-                    wires.add(new Wire(from, self, FaultProxy.start(at(from, self, raft), at(self, self, raft))));
-                    wires.add(new Wire(from, self, FaultProxy.start(at(from, self, advertised), served)));
+                    wires.add(new ProxyLink(
+                            from,
+                            self,
+                            FaultProxy.start(socketAddress(from, self, raft), socketAddress(self, self, raft))));
+                    wires.add(
+                            new ProxyLink(from, self, FaultProxy.start(socketAddress(from, self, advertised), served)));
                 }
             }
             Path home = Files.createDirectories(directory.resolve("node-" + self));
-            String hosts = "127.0.0.1 localhost\n" + each(size, node -> address(self, node) + " n" + node + "\n", "");
+            String hosts = "127.0.0.1 localhost\n"
+                    + joinForEachNode(size, node -> address(self, node) + " n" + node + "\n", "");
             List<String> command = Program.line(
                     List.of(
                             "/usr/bin/env",
@@ -91,8 +97,8 @@ public final class NodeGroup implements AutoCloseable {
         }
     }
 
-    /** A text for each node by its number, with something between them. */
-    private static String each(int size, IntFunction<String> text, String between) {
+    /** Generates a text for each node number from 1 to {@code size}, and joins the texts with a separator. */
+    private static String joinForEachNode(int size, IntFunction<String> text, String between) {
         return IntStream.rangeClosed(1, size).mapToObj(text).collect(Collectors.joining(between));
     }
 
@@ -100,28 +106,28 @@ public final class NodeGroup implements AutoCloseable {
         return "127.77." + from + "." + to;
     }
 
-    private static InetSocketAddress at(int from, int to, int port) {
+    private static InetSocketAddress socketAddress(int from, int to, int port) {
         return new InetSocketAddress(InetAddress.ofLiteral(address(from, to)), port);
     }
 
-    /** Between a node and all others. */
-    public List<Wire> wires(int node) {
+    /** Returns the proxies between the given node and all other nodes, in both directions. */
+    public List<ProxyLink> wires(int node) {
         return wires.stream()
                 .filter(wire -> wire.from == node || wire.to == node)
                 .toList();
     }
 
-    /** Every wire works again. */
+    /** Removes all injected network faults between the nodes. */
     public void healNetwork() {
         wires.forEach(wire -> wire.proxy.heal());
     }
 
-    /** All nodes, running or not, in the order of their numbers. */
+    /** Returns all nodes, running or not, ordered by node number. */
     public List<GroupNode> nodes() {
         return List.copyOf(nodes);
     }
 
-    /** The first node that says at present that it leads. Does not wait for frozen ones longer than a moment. */
+    /** Returns the first node whose {@code /leader-check} returns 200. A frozen node times out after half a second. */
     public Optional<GroupNode> leader() {
         return nodes.stream()
                 .filter(GroupNode::isAlive)
@@ -129,13 +135,13 @@ public final class NodeGroup implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Waits until a node leads. */
+    /** Waits until the raft group has a leader, and returns the leader. */
     public GroupNode awaitLeader() {
         return Eventually.eventually("a leader", LEADER_LIMIT, this::leader, Optional::isPresent)
                 .orElseThrow();
     }
 
-    /** Waits until all nodes answer HTTP. */
+    /** Waits until every node answers HTTP requests. */
     public void awaitAll() {
         await("/lb-check", "");
     }
@@ -151,7 +157,7 @@ public final class NodeGroup implements AutoCloseable {
         });
     }
 
-    /** The ends of all logs, for failure messages. */
+    /** Returns the last lines of every node's log, for failure messages. */
     public String logs() {
         return nodes.stream().map(node -> node + ":\n" + node.log()).collect(Collectors.joining("\n"));
     }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 final class OrphansBench extends Bench {
     private static final String CONDITION = "not exists (select 1 from customers where customers.id = orders.customer)";
 
-    /** The orders refer to 1,000 customers, of which a tenth exist. */
+    /** The number of rows in the table of customers. The orders refer to 1,000 customer ids, so 90 % are orphans. */
     private static final int CUSTOMERS = 100;
 
     private static final int LEAST_ORPHANS = 900;
@@ -51,12 +51,12 @@ final class OrphansBench extends Bench {
     Path mySql = Path.of("/");
 
     @Override
-    void check() {
+    void validateOptions() {
         for (int orphans : sizes) {
-            atLeast(LEAST_ORPHANS, "--rows", orphans);
-            demand(orphans <= MOST_ORPHANS, "--rows must be " + MOST_ORPHANS + " or less, not " + orphans);
+            requireAtLeast(LEAST_ORPHANS, "--rows", orphans);
+            requireOption(orphans <= MOST_ORPHANS, "--rows must be " + MOST_ORPHANS + " or less, not " + orphans);
         }
-        demandKnownServers(servers);
+        requireKnownServers(servers);
     }
 
     @Override
@@ -65,7 +65,7 @@ final class OrphansBench extends Bench {
         out.println("|---|---|---|---|---|---|---|");
         int mostOrphans = sizes.stream().mapToInt(rows -> rows).max().orElseThrow();
         for (String name : servers) {
-            try (PurgedServer server = PurgedServer.start(name, mySql, mostOrphans)) {
+            try (PurgeBenchServer server = PurgeBenchServer.start(name, mySql, mostOrphans)) {
                 for (int orphans : sizes) {
                     purge(server, orphans);
                 }
@@ -73,7 +73,7 @@ final class OrphansBench extends Bench {
         }
     }
 
-    private void purge(PurgedServer server, int wantedOrphans) throws IOException, SQLException {
+    private void purge(PurgeBenchServer server, int wantedOrphans) throws IOException, SQLException {
         server.fill(wantedOrphans + wantedOrphans / 9, false);
         server.execute(
                 "drop table if exists customers",
@@ -102,8 +102,8 @@ final class OrphansBench extends Bench {
                 (double) transactions.getMax() * deleted / transactions.getSum());
     }
 
-    /** Returns the peak of the command's resident memory in KiB. */
-    private long runCommand(PurgedServer server) throws IOException {
+    /** Runs {@code freno change} to purge the orphans, and returns the process's peak resident memory in KiB. */
+    private long runCommand(PurgeBenchServer server) throws IOException {
         List<String> command = Program.line(
                 serving.subList(0, serving.indexOf("serve")),
                 "change",
@@ -114,7 +114,8 @@ final class OrphansBench extends Bench {
                 "--where",
                 CONDITION);
         if (server.address().startsWith("postgresql")) {
-            command = Program.line(command, "--ignore", "slot.recorded"); // which is read only afterwards
+            // The benchmark reads this replication slot only after the purge, so freno must not wait for the slot.
+            command = Program.line(command, "--ignore", "slot.recorded");
         }
         Path log = Files.createTempFile("freno-bench-", ".log");
         try (Program program = Program.start(command, log)) {

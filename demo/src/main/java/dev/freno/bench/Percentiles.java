@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 
-/** Measured values, most of them in milliseconds. Immutable. */
+/** A sorted sample of measurements that yields percentiles. {@code toString} assumes milliseconds. Immutable. */
 public final class Percentiles {
     private final double[] sorted;
 
@@ -16,12 +16,12 @@ public final class Percentiles {
         sorted = values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
     }
 
-    /** Those of one figure in several results. */
+    /** Builds a sample by extracting one number from each benchmark result. */
     public static <T> Percentiles of(Collection<T> results, ToDoubleFunction<T> figure) {
         return new Percentiles(results.stream().map(figure::applyAsDouble).toList());
     }
 
-    /** The smallest measured value that at least this share of them does not exceed; {@code share} is within 0 to 1. */
+    /** Returns the nearest-rank percentile for a fraction between 0 and 1; for example, 0.99 gives the p99. */
     public double at(double share) {
         return sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)];
     }

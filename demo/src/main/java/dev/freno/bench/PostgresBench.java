@@ -28,22 +28,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * While the standby is slow and the reader of the slot stands still, now and then, and a shop writes: how fast the job is, how far the standby
- * falls behind, and whether the slot survives, by what the job does before each chunk.
+ * Compares ways to throttle a bulk DELETE on PostgreSQL: fixed sleeps and checks with freno. Meanwhile an application
+ * writes, the standby is slow at times, and the consumer of a replication slot stalls at times. Reports the job's
+ * speed, the standby's lag, and whether the slot was invalidated.
  */
 @Command(
         name = "postgresql",
         description = "How a bulk DELETE on PostgreSQL treats a standby and a replication slot, by how it waits.")
-final class PostgresBench extends Bench.OfRounds {
+final class PostgresBench extends Bench.RepeatedBench {
     private static final int CHUNK = 5_000;
     private static final Duration TIME = Duration.ofSeconds(40);
 
-    /** The troubles come once in so long, each at its own time. */
+    /** Each fault (slow standby, stalled slot consumer) occurs once in this period, at its own random offset. */
     private static final Duration CYCLE = Duration.ofSeconds(40);
 
     private static final Duration SLOW = Duration.ofSeconds(12);
 
-    /** The part of the time for which a slow standby is let go on; to stop it takes some more. */
+    /** The fraction of time in which the slow standby may replay WAL. Pausing the replay takes a little extra time. */
     private static final double REPLAY = 0.01;
 
     private static final Duration STILL = Duration.ofSeconds(10);
@@ -52,10 +53,10 @@ final class PostgresBench extends Bench.OfRounds {
     private static final Duration INTERVAL = Duration.ofMillis(10);
     private static final Duration CAUGHT_UP = Duration.ofMillis(100);
 
-    /** The server must know {@code file_copy}. This one comes with freno. */
+    /** The PostgreSQL version that is bundled with freno. The benchmark needs {@code STRATEGY file_copy}. */
     private static final int VERSION = 18;
 
-    /** More than a job manages in its time. */
+    /** The table's row count. The default is more than a job can delete within its time limit. */
     @Option(names = "--rows", description = "How many there are (default: ${DEFAULT-VALUE}).")
     int rows = 6_000_000;
 
@@ -87,7 +88,7 @@ final class PostgresBench extends Bench.OfRounds {
         super(3);
     }
 
-    /** What a job does before each chunk. */
+    /** The wait before each chunk of the delete job: a fixed sleep, or waiting for freno's permission. */
     private interface Pause {
         void take() throws InterruptedException;
     }
@@ -98,16 +99,16 @@ final class PostgresBench extends Bench.OfRounds {
         }
     }
 
-    private record Work(double rowsPerSecond, double waited) {}
+    private record JobThroughput(double rowsPerSecond, double waited) {}
 
-    private record Result(Work work, double worstLag, boolean isOverLimit, boolean isLost) {}
+    private record Result(JobThroughput work, double worstLag, boolean isOverLimit, boolean isLost) {}
 
     @Override
-    void check() {
-        super.check();
-        atLeast(1, "--rows", rows);
-        atLeast(1, "--slot-limit", slotLimit);
-        sleeps.forEach(sleep -> atLeast(0, "--sleep", sleep));
+    void validateOptions() {
+        super.validateOptions();
+        requireAtLeast(1, "--rows", rows);
+        requireAtLeast(1, "--slot-limit", slotLimit);
+        sleeps.forEach(sleep -> requireAtLeast(0, "--sleep", sleep));
     }
 
     @Override
@@ -116,12 +117,13 @@ final class PostgresBench extends Bench.OfRounds {
                 .withVersion(VERSION)
                 .with("max_slot_wal_keep_size", slotLimit + "MB")
                 .with("checkpoint_timeout", "30s")
-                .with("autovacuum", "off"); // it would come at some jobs, and write as much as they do
+                // Autovacuum would run during only some of the jobs, and write as much WAL as the job itself.
+                .with("autovacuum", "off");
         try (PostgresCluster lab = PostgresCluster.start(config)) {
-            List<String> hosts = Stores.addresses(lab.servers());
-            List<String> stores = new ArrayList<>(List.of(Stores.store("usual", "", hosts)));
-            settings.forEach(keys -> stores.add(Stores.store("settings-" + stores.size(), keys + ", ", hosts)));
-            String all = Stores.of("PostgreSQL", lab.probeUser(), "\"Database\": \"template1\", ", stores);
+            List<String> hosts = StoresJson.addresses(lab.servers());
+            List<String> stores = new ArrayList<>(List.of(StoresJson.store("usual", "", hosts)));
+            settings.forEach(keys -> stores.add(StoresJson.store("settings-" + stores.size(), keys + ", ", hosts)));
+            String all = StoresJson.of("PostgreSQL", lab.probeUser(), "\"Database\": \"template1\", ", stores);
             try (GroupNode node = GroupNode.alone(serving, lab.directory().resolve("node"), all)) {
                 compare(lab, node);
             }
@@ -131,13 +133,14 @@ final class PostgresBench extends Bench.OfRounds {
     private void compare(PostgresCluster lab, GroupNode node) throws InterruptedException, SQLException {
         List<Job> jobs = new ArrayList<>();
         sleeps.forEach(millis -> jobs.add(new Job("sleeps " + millis + " ms", () -> Thread.sleep(millis))));
-        jobs.add(new Job("asks", asking(node, "asks", "usual").withoutPace()::awaitPermission));
-        jobs.add(new Job("asks, and rests by the load", asking(node, "rests", "usual")::awaitPermission));
+        jobs.add(new Job("asks", createThrottler(node, "asks", "usual").withoutPace()::awaitPermission));
+        jobs.add(new Job("asks, and rests by the load", createThrottler(node, "rests", "usual")::awaitPermission));
         for (int i = 0; i < settings.size(); i++) {
-            Throttler throttler = asking(node, "asks", "settings-" + (i + 1)).withoutPace();
+            Throttler throttler =
+                    createThrottler(node, "asks", "settings-" + (i + 1)).withoutPace();
             jobs.add(new Job("asks, " + settings.get(i), throttler::awaitPermission));
         }
-        makeRows(lab);
+        createTemplateDatabase(lab);
         List<Job> order = new ArrayList<>(jobs);
         for (int round = 1; round <= rounds; round++) {
             for (Job job : order) {
@@ -155,7 +158,7 @@ final class PostgresBench extends Bench.OfRounds {
         jobs.forEach(job -> out.println(row(job.name, job.results)));
     }
 
-    private static Throttler asking(GroupNode node, String app, String store) {
+    private static Throttler createThrottler(GroupNode node, String app, String store) {
         return Freno.at(node.url()).throttler(app, "postgresql/" + store);
     }
 
@@ -180,8 +183,8 @@ final class PostgresBench extends Bench.OfRounds {
         return all.stream().filter(which).count();
     }
 
-    /** A database of old rows, as if they had been there for long, which {@link #fill} copies for each job. */
-    private void makeRows(PostgresCluster lab) throws SQLException {
+    /** Creates the template database of frozen old rows, which {@link #fill} copies for each job. */
+    private void createTemplateDatabase(PostgresCluster lab) throws SQLException {
         String file = lab.directory().resolve("rows").toString();
         lab.primary().execute("""
                 create table sales (id bigserial primary key, what text);
@@ -194,21 +197,21 @@ final class PostgresBench extends Bench.OfRounds {
                 alter table old_rows add primary key (id)
                 """.formatted(rows, file, file));
         lab.primary().hangUp();
-        administer(lab, "alter database postgres rename to old");
-        administer(
+        executeOnTemplate1(lab, "alter database postgres rename to old");
+        executeOnTemplate1(
                 lab,
                 "grant execute on function pg_log_standby_snapshot() to "
                         + lab.probeUser().name());
     }
 
-    /** Copies files, on the standby, too, and ends with a checkpoint. */
+    /** Recreates the job's database from the template by file copy, and waits until the standby has caught up. */
     private static void fill(PostgresCluster lab) throws SQLException {
-        administer(lab, "drop database if exists postgres with (force)");
-        administer(lab, "create database postgres template old strategy file_copy");
+        executeOnTemplate1(lab, "drop database if exists postgres with (force)");
+        executeOnTemplate1(lab, "create database postgres template old strategy file_copy");
         lab.awaitCaughtUp(lab.standby(0), lab.primary());
     }
 
-    private static void administer(PostgresCluster lab, String sql) throws SQLException {
+    private static void executeOnTemplate1(PostgresCluster lab, String sql) throws SQLException {
         LabUser user = lab.rootUser();
         String url = "jdbc:postgresql://" + lab.primary().address() + "/template1";
         try (Connection connection = DriverManager.getConnection(url, user.name(), user.password());
@@ -217,18 +220,19 @@ final class PostgresBench extends Bench.OfRounds {
         }
     }
 
-    /** One job. In the same round, every job meets the same troubles at the same times. */
+    /** Runs one delete job. The round number seeds the faults, so all jobs of a round meet the same faults. */
     private Result run(PostgresCluster lab, GroupNode node, int round, Pause pause)
             throws InterruptedException, SQLException {
         fill(lab);
         SplittableRandom chance = new SplittableRandom(round);
         long slowFrom = chance.nextLong(CYCLE.toNanos());
         long stillFrom = chance.nextLong(CYCLE.toNanos());
-        FutureTask<Work> job = new FutureTask<>(() -> delete(lab, pause));
+        FutureTask<JobThroughput> job = new FutureTask<>(() -> delete(lab, pause));
         try (PostgresReader reader = PostgresReader.startPublished(lab.primary(), lab.rootUser(), "changes", "shop");
                 PostgresWatch watch = new PostgresWatch(lab)) {
-            node.awaitYes("/check/bench/postgresql/usual");
-            Thread shop = Thread.ofPlatform().daemon().name("shop").start(new FutureTask<>(() -> sell(lab)));
+            node.awaitHttp200("/check/bench/postgresql/usual");
+            Thread shop =
+                    Thread.ofPlatform().daemon().name("shop").start(new FutureTask<>(() -> runApplicationWrites(lab)));
             Thread worker = Thread.ofPlatform().daemon().name("job").start(job);
             try {
                 Duration lag = Duration.ZERO;
@@ -243,11 +247,11 @@ final class PostgresBench extends Bench.OfRounds {
                         worker.interrupt();
                     }
                     boolean hasTroubles = !calm && !job.isDone();
-                    if (isSlow != (hasTroubles && isWithin(elapsed, slowFrom, SLOW))) {
+                    if (isSlow != (hasTroubles && isFaultActive(elapsed, slowFrom, SLOW))) {
                         isSlow = !isSlow;
-                        slow(lab, isSlow);
+                        setStandbySlow(lab, isSlow);
                     }
-                    if (isStill != (hasTroubles && isWithin(elapsed, stillFrom, STILL))) {
+                    if (isStill != (hasTroubles && isFaultActive(elapsed, stillFrom, STILL))) {
                         isStill = !isStill;
                         reader.limit(isStill ? 0 : Long.MAX_VALUE);
                     }
@@ -264,14 +268,14 @@ final class PostgresBench extends Bench.OfRounds {
             } finally {
                 shop.interrupt();
                 shop.join();
-                slow(lab, false);
+                setStandbySlow(lab, false);
             }
         } finally {
             dropSlot(lab.primary());
         }
     }
 
-    private static void slow(PostgresCluster lab, boolean isSlow) {
+    private static void setStandbySlow(PostgresCluster lab, boolean isSlow) {
         if (isSlow) {
             lab.standby(0).slowReplay(REPLAY);
         } else {
@@ -279,13 +283,15 @@ final class PostgresBench extends Bench.OfRounds {
         }
     }
 
-    /** Whether a trouble that begins there is on; what does not end within the cycle goes on at its beginning. */
-    private static boolean isWithin(long elapsed, long from, Duration length) {
+    /**
+     * Returns true if a fault that starts at offset {@code from} is active. Faults wrap around the end of the cycle.
+     */
+    private static boolean isFaultActive(long elapsed, long from, Duration length) {
         return Math.floorMod(elapsed - from, CYCLE.toNanos()) < length.toNanos();
     }
 
-    /** The job: chunk after chunk, until it is interrupted or no row is left. */
-    private Work delete(PostgresCluster lab, Pause pause) throws SQLException {
+    /** Deletes chunk after chunk, until the thread is interrupted or no row is left. */
+    private JobThroughput delete(PostgresCluster lab, Pause pause) throws SQLException {
         long begin = System.nanoTime();
         long deleted = 0;
         long waited = 0;
@@ -304,14 +310,14 @@ final class PostgresBench extends Bench.OfRounds {
                 deleted += delete.executeUpdate();
             }
         } catch (InterruptedException timeIsOver) {
-            // as much as it was
+            // The job's time is over: report the rows deleted so far.
         }
         double nanos = System.nanoTime() - begin;
-        return new Work(deleted * 1e9 / nanos, waited / nanos);
+        return new JobThroughput(deleted * 1e9 / nanos, waited / nanos);
     }
 
-    /** The shop, until it is interrupted: now and then it writes much for a while. */
-    private static Void sell(PostgresCluster lab) throws SQLException, InterruptedException {
+    /** Simulates an application that inserts rows, with periodic bursts, until the thread is interrupted. */
+    private static Void runApplicationWrites(PostgresCluster lab) throws SQLException, InterruptedException {
         long begin = System.nanoTime();
         try (Connection connection = lab.primary().connect();
                 Statement statement = connection.createStatement()) {

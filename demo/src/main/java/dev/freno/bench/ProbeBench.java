@@ -17,28 +17,29 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * What it costs a node to watch healthy hosts, while nobody asks for checks: its CPU time and memory, and how many probes it makes, as
- * the server has counted them. The hosts are one server on as many loopback addresses.
+ * Measures the cost of probing healthy hosts while the node receives few checks: the node's CPU time and memory, and
+ * the number of probes as counted by the database. All hosts are one server that listens on many loopback addresses.
  *
- * <p>With another freno beside, the two take turns: while one is measured the other is stopped by SIGSTOP, so that both are as warm.
+ * <p>With {@code --beside}, the two freno processes take turns: while one is measured, the other is paused by SIGSTOP,
+ * so that both are equally warmed up.
  */
 @Command(name = "probe", description = "CPU and memory of watching many hosts, beside another freno too.")
-final class ProbeBench extends Bench.BesideAnother {
+final class ProbeBench extends Bench.ComparisonBench {
     private static final int MAX_HOSTS = 10_000;
     private static final Duration WARM_UP = Duration.ofSeconds(45);
 
-    /** Hosts are asked closely for ten seconds after a check by GET, which wants to know the load. */
+    /** The wait before each measurement. A GET check makes freno probe more often for the next ten seconds. */
     private static final Duration SETTLE = Duration.ofSeconds(12);
 
     private static final Duration ROUND = Duration.ofSeconds(10);
     private static final int CHECKS = 100;
 
-    /** Of more hosts each address has several, in stores of their own. */
+    /** The maximum number of loopback addresses. Further hosts reuse the addresses in additional stores. */
     private static final int MAX_ADDRESSES = 1_000;
 
     private static final int CONNECTIONS_PER_HOST = 8;
 
-    /** Rare enough that almost every statement that the server counts is a probe. */
+    /** The heartbeat interval, long enough that almost every statement that the database counts is a probe. */
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
 
     @Option(names = "--hosts", description = "How many (default: ${DEFAULT-VALUE}).")
@@ -72,10 +73,10 @@ final class ProbeBench extends Bench.BesideAnother {
     }
 
     @Override
-    void check() {
-        super.check();
-        atLeast(1, "--hosts", hosts);
-        demand(hosts <= MAX_HOSTS, "--hosts must be " + MAX_HOSTS + " or less, not " + hosts);
+    void validateOptions() {
+        super.validateOptions();
+        requireAtLeast(1, "--hosts", hosts);
+        requireOption(hosts <= MAX_HOSTS, "--hosts must be " + MAX_HOSTS + " or less, not " + hosts);
     }
 
     @Override
@@ -93,17 +94,18 @@ final class ProbeBench extends Bench.BesideAnother {
             LabServer server = usualMetric ? lab.replica(0) : lab.primary();
             List<String> stores = new ArrayList<>(List.of(stores(lab, server.port(), addresses)));
             if (postgres != null) {
-                // One server for all of them: a store knows nothing of what another one asks.
+                // All PostgreSQL stores can use one server, because stores do not share their probes.
                 List<String> all = IntStream.range(0, hosts)
-                        .mapToObj(store -> Stores.store(Stores.NAME + store, "", Stores.addresses(postgres.servers())))
+                        .mapToObj(store ->
+                                StoresJson.store(StoresJson.NAME + store, "", StoresJson.addresses(postgres.servers())))
                         .toList();
-                stores.add(Stores.of("PostgreSQL", postgres.probeUser(), "", all));
+                stores.add(StoresJson.of("PostgreSQL", postgres.probeUser(), "", all));
             }
             try (Nodes nodes = start("freno", lab.directory(), stores.toArray(String[]::new))) {
                 nodes.all().values().forEach(GroupNode::freeze);
                 for (GroupNode node : nodes.all().values()) {
                     node.thaw();
-                    node.awaitYes(Stores.CHECK);
+                    node.awaitHttp200(StoresJson.CHECK);
                     Thread.sleep(WARM_UP);
                     node.freeze();
                 }
@@ -138,29 +140,29 @@ final class ProbeBench extends Bench.BesideAnother {
                     .add(addresses.get(host % addresses.size()) + ":" + port);
         }
         String keys = "\"ThrottleThreshold\": 1, \"ProbeIntervalMillis\": 50, ";
-        return Stores.of(
+        return StoresJson.of(
                 "MySQL",
                 lab.probeUser(),
-                keys + (usualMetric ? "" : Stores.HEARTBEATS),
+                keys + (usualMetric ? "" : StoresJson.HEARTBEATS),
                 stores.entrySet().stream()
-                        .map(store -> Stores.store(
-                                Stores.NAME + (store.getKey() == 0 ? "" : store.getKey()), "", store.getValue()))
+                        .map(store -> StoresJson.store(
+                                StoresJson.NAME + (store.getKey() == 0 ? "" : store.getKey()), "", store.getValue()))
                         .toList());
     }
 
     private static Round measure(LabServer server, @Nullable PostgresCluster postgres, GroupNode node)
             throws IOException, InterruptedException {
         node.thaw();
-        node.awaitYes(Stores.CHECK);
+        node.awaitHttp200(StoresJson.CHECK);
         Thread.sleep(SETTLE);
         long begin = System.nanoTime();
         long cpu = ProcessUsage.cpu(node.pid()).toNanos();
-        long probes = probes(server, postgres);
+        long probes = countProbes(server, postgres);
         double allowed = allowed(node);
         double nanos = System.nanoTime() - begin;
         Round round = new Round(
                 allowed,
-                (probes(server, postgres) - probes) * 1e9 / nanos,
+                (countProbes(server, postgres) - probes) * 1e9 / nanos,
                 (ProcessUsage.cpu(node.pid()).toNanos() - cpu) / nanos,
                 ProcessUsage.status(node.pid(), "VmRSS") / 1024.0,
                 ProcessUsage.status(node.pid(), "Threads"));
@@ -168,20 +170,23 @@ final class ProbeBench extends Bench.BesideAnother {
         return round;
     }
 
-    /** The share of checks that are, while a round goes on. They do not want the load, for which hosts would be asked more often. */
+    /**
+     * Sends checks for the length of a round, and returns the fraction that was allowed. The checks use HEAD, because
+     * GET would make freno probe the hosts more often.
+     */
     private static double allowed(GroupNode node) throws IOException, InterruptedException {
         try (NodeClient client = new NodeClient(node.http(), ROUND)) {
             int allowed = 0;
             for (int i = 0; i < CHECKS; i++) {
                 Thread.sleep(ROUND.dividedBy(CHECKS));
-                client.send("HEAD", Stores.CHECK);
+                client.send("HEAD", StoresJson.CHECK);
                 allowed += client.receive() == 200 ? 1 : 0;
             }
             return (double) allowed / CHECKS;
         }
     }
 
-    private static long probes(LabServer server, @Nullable PostgresCluster postgres) {
+    private static long countProbes(LabServer server, @Nullable PostgresCluster postgres) {
         return server.queryLong("select sum(variable_value) from information_schema.global_status"
                         + " where variable_name in ('COM_SELECT', 'COM_SHOW_SLAVE_STATUS')")
                 + (postgres == null

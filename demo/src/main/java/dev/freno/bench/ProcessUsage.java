@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.util.Scanner;
 import java.util.stream.Stream;
 
-/** What processes of this machine use, as Linux tells it. */
+/** Reads the CPU time and memory usage of local processes from Linux. */
 public final class ProcessUsage {
     private ProcessUsage() {}
 
-    /** CPU time that a process and its children have used so far, in steps of 10 ms. */
+    /** Returns the CPU time that a process and its children have used so far, with a resolution of 10 ms. */
     static Duration cpu(long pid) {
         return ProcessHandle.of(pid).stream()
                 .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
@@ -20,18 +20,20 @@ public final class ProcessUsage {
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** CPU time that all programs but this one and those that it has started have used so far, in steps of 10 ms. */
+    /**
+     * Returns the CPU time used so far by all processes except this JVM and its children, with a resolution of 10 ms.
+     */
     public static Duration cpuOfOthers() throws IOException {
         try (Scanner all = new Scanner(Path.of("/proc/stat"), StandardCharsets.US_ASCII)) {
             all.next();
-            // Of usual programs, of those with a low priority, and of the kernel.
+            // Add the columns user, nice and system of /proc/stat.
             long busy = all.nextLong() + all.nextLong() + all.nextLong();
             return Duration.ofMillis(10 * busy)
                     .minus(cpu(ProcessHandle.current().pid()));
         }
     }
 
-    /** A number of its status, such as {@code VmRSS} in KiB. */
+    /** Returns a numeric field of {@code /proc/PID/status}, such as {@code VmRSS} in KiB. */
     static long status(long pid, String name) throws IOException {
         return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
                 .filter(line -> line.startsWith(name + ":"))

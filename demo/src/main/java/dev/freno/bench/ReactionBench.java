@@ -23,13 +23,14 @@ import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 
 /**
- * By the usual metric. The replica's SQL thread is stopped. The lag then crosses the threshold one threshold after the first heartbeat was
- * committed that is not applied. Client, node and databases share one machine and so one clock.
+ * Measures how quickly checks react when the default lag metric crosses the threshold, in both directions. The
+ * benchmark stops the replica's SQL thread, so the lag crosses the threshold one threshold after the commit of the
+ * first unapplied heartbeat. Client, node and databases run on one machine, and therefore share one clock.
  */
 @Command(
         name = "reaction",
         description = "From the lag crossing the threshold to the first 429, and back to the first 200.")
-final class ReactionBench extends Bench.OfRounds {
+final class ReactionBench extends Bench.RepeatedBench {
     private static final double THRESHOLD_SECONDS = 0.5;
     private static final Duration TRUTH_INTERVAL = Duration.ofMillis(10);
     private static final long STOPPED_NANOS = Duration.ofMillis(100).toNanos();
@@ -47,55 +48,56 @@ final class ReactionBench extends Bench.OfRounds {
                 GroupNode node = GroupNode.alone(
                         serving,
                         lab.directory().resolve("node"),
-                        Stores.lab(lab.probeUser(), THRESHOLD_SECONDS, lab.replicas()));
+                        StoresJson.lab(lab.probeUser(), THRESHOLD_SECONDS, lab.replicas()));
                 TrueLag truth = new TrueLag(lab, TRUTH_INTERVAL);
                 NodeClient client = new NodeClient(node.http(), LIMIT);
                 Connection connection = lab.replica(0).connect();
                 PreparedStatement lag = connection.prepareStatement(Heartbeat.LAG_QUERY)) {
-            node.awaitYes(Stores.CHECK);
+            node.awaitHttp200(StoresJson.CHECK);
             LabServer replica = lab.replica(0);
             for (int round = 0; round < rounds; round++) {
-                rest();
+                sleepRandomly();
                 replica.execute("STOP SLAVE SQL_THREAD");
                 long missingSinceNanos = eventually(
                         "a heartbeat that the replica lacks",
                         Eventually.LIMIT,
                         () -> truth.missingSinceNanos(replica),
-                        // The last one before it stopped may have been missing for a moment, too.
+                        // Ignore a heartbeat that is missing only briefly: the replica may have applied it just before
+                        // stopping.
                         since -> since < System.nanoTime() - STOPPED_NANOS);
-                reactions.add((first(429, client) - missingSinceNanos) / 1e6 - THRESHOLD_SECONDS * 1e3);
-                rest();
-                FutureTask<Long> healed = new FutureTask<>(() -> caughtUp(lag));
+                reactions.add((awaitStatus(429, client) - missingSinceNanos) / 1e6 - THRESHOLD_SECONDS * 1e3);
+                sleepRandomly();
+                FutureTask<Long> healed = new FutureTask<>(() -> awaitCaughtUp(lag));
                 Thread.startVirtualThread(healed);
                 replica.execute("START SLAVE SQL_THREAD");
-                recoveries.add((first(200, client) - healed.get()) / 1e6);
+                recoveries.add((awaitStatus(200, client) - healed.get()) / 1e6);
             }
         }
         out.println("true lag crosses the threshold to the first 429:           " + new Percentiles(reactions));
         out.println("first heartbeat below the threshold to the first 200:      " + new Percentiles(recoveries));
     }
 
-    /** So that what follows comes at any time between two probes. */
-    private static void rest() {
+    /** Sleeps for a random time, so that the next step is not synchronized with the probe interval. */
+    private static void sleepRandomly() {
         LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(100_000_000, 300_000_000));
     }
 
-    /** Asks every millisecond until this status comes, and returns the instant of its arrival. */
-    private static long first(int status, NodeClient client) {
+    /** Sends a check every millisecond until the given HTTP status arrives, and returns that {@code nanoTime}. */
+    private static long awaitStatus(int status, NodeClient client) {
         long deadline = System.nanoTime() + LIMIT.toNanos();
-        TimedAnswer answer = client.get(Stores.CHECK);
+        TimedAnswer answer = client.get(StoresJson.CHECK);
         while (answer.status() != status) {
             if (answer.endNanos() > deadline) {
                 throw new IllegalStateException("no " + status + ", but " + answer);
             }
             LockSupport.parkNanos(1_000_000);
-            answer = client.get(Stores.CHECK);
+            answer = client.get(StoresJson.CHECK);
         }
         return answer.endNanos();
     }
 
-    /** When the lag was within the threshold again, less than a millisecond late. */
-    private static long caughtUp(PreparedStatement lag) throws SQLException {
+    /** Polls the replica until its lag is within the threshold, and returns that {@code nanoTime}, to about 1 ms. */
+    private static long awaitCaughtUp(PreparedStatement lag) throws SQLException {
         while (true) {
             long sent = System.nanoTime();
             try (ResultSet row = lag.executeQuery()) {

@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The {@link Simulation}, without a database or a process of its own. */
+/** Runs the {@link Simulation} of replication faults, which needs no database server and no child process. */
 @Command(
         name = "simulate",
         description = "Let simulated databases fail in every way, and look for checks that are answered wrongly.")
@@ -27,10 +27,10 @@ final class SimulateBench extends Bench {
     private long seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
 
     @Override
-    void check() {
-        atLeast(1, "--minutes", minutes);
-        demand(minutes <= MAX_MINUTES, "--minutes must be " + MAX_MINUTES + " or less, not " + minutes);
-        demand(histories.orElse(1L) >= 1, "--histories must be 1 or more, not " + histories.orElse(1L));
+    void validateOptions() {
+        requireAtLeast(1, "--minutes", minutes);
+        requireOption(minutes <= MAX_MINUTES, "--minutes must be " + MAX_MINUTES + " or less, not " + minutes);
+        requireOption(histories.orElse(1L) >= 1, "--histories must be 1 or more, not " + histories.orElse(1L));
     }
 
     @Override

@@ -12,8 +12,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * A thousand checks a second by clients of 100,000 apps, which come back with new connections all the time. The hosts are one server on 200
- * loopback addresses. Memory that grows by more than a tenth after the first period is a broken promise.
+ * Looks for memory leaks by sending 1,000 checks a second for 100,000 apps, with frequent reconnects. The hosts are one
+ * server on 200 loopback addresses. The benchmark fails if the node's memory grows by more than 10 % after the first
+ * five minutes.
  */
 @Command(name = "soak", description = "Whether memory stays what it is, with 200 hosts and many app names.")
 final class SoakBench extends Bench {
@@ -28,8 +29,8 @@ final class SoakBench extends Bench {
     private int minutes = 60;
 
     @Override
-    void check() {
-        atLeast(2 * (int) PERIOD.toMinutes(), "--minutes", minutes);
+    void validateOptions() {
+        requireAtLeast(2 * (int) PERIOD.toMinutes(), "--minutes", minutes);
     }
 
     @Override
@@ -41,15 +42,18 @@ final class SoakBench extends Bench {
             List<String> hosts = addresses.stream()
                     .map(address -> address + ":" + lab.primary().port())
                     .toList();
-            String stores = Stores.of(
-                    "MySQL", lab.probeUser(), Stores.HEARTBEATS, List.of(Stores.store(Stores.NAME, "", hosts)));
+            String stores = StoresJson.of(
+                    "MySQL",
+                    lab.probeUser(),
+                    StoresJson.HEARTBEATS,
+                    List.of(StoresJson.store(StoresJson.NAME, "", hosts)));
             try (GroupNode node = GroupNode.alone(serving, lab.directory().resolve("node"), stores)) {
-                node.awaitYes(Stores.CHECK);
+                node.awaitHttp200(StoresJson.CHECK);
                 long first = 0;
                 long last = 0;
                 for (long period = 1; period <= minutes / PERIOD.toMinutes(); period++) {
                     Duration cpu = ProcessUsage.cpu(node.pid());
-                    ask(node);
+                    sendChecks(node);
                     last = ProcessUsage.status(node.pid(), "VmRSS") / 1024;
                     first = period == 1 ? last : first;
                     double share =
@@ -68,13 +72,13 @@ final class SoakBench extends Bench {
         }
     }
 
-    private static void ask(GroupNode node) throws IOException {
+    private static void sendChecks(GroupNode node) throws IOException {
         long end = System.nanoTime() + PERIOD.toNanos();
         long next = System.nanoTime();
         for (int check = 0; next < end; ) {
             try (NodeClient connection = new NodeClient(node.http(), PERIOD)) {
                 for (int i = 0; i < CHECKS_PER_CONNECTION; i++) {
-                    connection.send("GET", "/check/app-%06d/mysql/%s".formatted(check++ % APPS, Stores.NAME));
+                    connection.send("GET", "/check/app-%06d/mysql/%s".formatted(check++ % APPS, StoresJson.NAME));
                     var _ = connection.receive();
                     next += INTERVAL_NANOS;
                     LockSupport.parkNanos(next - System.nanoTime());

@@ -1,12 +1,12 @@
 package dev.freno.bench;
 
 /**
- * What came of a request. Immutable.
+ * The response to an HTTP request, with its timing. Immutable.
  *
- * @param status of HTTP, 0 where there is no whole answer
- * @param body the whole of it, or what went wrong
- * @param wasSent whether the node may have got the request
- * @param sentNanos before its first byte was sent, by {@link System#nanoTime()}
- * @param endNanos after the last byte came, or when it was given up
+ * @param status the HTTP status, or 0 if no complete response arrived
+ * @param body the response body, or the error message if the status is 0
+ * @param wasSent whether the node may have received the request
+ * @param sentNanos the {@link System#nanoTime()} before the first byte was sent
+ * @param endNanos the time after the last byte arrived, or when the request failed
  */
 public record TimedAnswer(int status, String body, boolean wasSent, long sentNanos, long endNanos) {}

@@ -1,16 +1,16 @@
 package dev.freno.bench;
 
+import dev.freno.bench.users.BenchPrimary;
 import dev.freno.bench.users.Experiment;
+import dev.freno.bench.users.LoadScenario;
 import dev.freno.bench.users.MariaDbPrimary;
+import dev.freno.bench.users.Pacing;
 import dev.freno.bench.users.Picture;
 import dev.freno.bench.users.PostgresPrimary;
-import dev.freno.bench.users.Primary;
 import dev.freno.bench.users.Report;
 import dev.freno.bench.users.Results;
-import dev.freno.bench.users.Run;
-import dev.freno.bench.users.Scene;
+import dev.freno.bench.users.RunResult;
 import dev.freno.bench.users.Verdict;
-import dev.freno.bench.users.Way;
 import dev.freno.client.Freno;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,14 +31,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Users send short transactions to a primary at a steady rate while a bulk job changes rows there. In every round the job runs once in each way, in
- * random order, and once the users are alone. The results decide whether a metric {@code busy} is worth having.
+ * Measures the latency of an application's short transactions while a bulk job changes rows on the same primary. Each
+ * round runs every pacing strategy, and a baseline without a job, in random order. The results show whether a metric
+ * that counts busy sessions would be useful.
  */
 @Command(
         name = "users",
         description = "How long the users of a primary wait while a bulk job runs, by how the job is paced.")
-final class UsersBench extends Bench.OfRounds {
-    /** Of what the server can do. With twice as many users and the job, two processors are just about overloaded. */
+final class UsersBench extends Bench.RepeatedBench {
+    /**
+     * The users' default transaction rate, as a fraction of the server's capacity. Twice this rate plus the bulk job
+     * just overloads two processors.
+     */
     private static final double SHARE = 0.25;
 
     @Option(names = "--seconds", description = "How long the job runs in each way (default: ${DEFAULT-VALUE}).")
@@ -55,7 +59,7 @@ final class UsersBench extends Bench.OfRounds {
             defaultValue = "surge",
             description = "What happens meanwhile: calm, surge (twice as many users for a while), slow (the replica),"
                     + " alone (no replica) or reading (the job has no index). Default: ${DEFAULT-VALUE}.")
-    List<Scene> scenes = List.of();
+    List<LoadScenario> scenes = List.of();
 
     @Option(names = "--postgresql", description = "Use PostgreSQL instead of MariaDB.")
     boolean postgresql;
@@ -81,10 +85,10 @@ final class UsersBench extends Bench.OfRounds {
     @Option(names = "--seed", description = "Repeats the order of an earlier run (default: random).")
     long seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
 
-    /** So many checks, until the node and the client are compiled, as they are where they run for days. */
+    /** The number of warm-up checks, so that node and client are JIT-compiled, as in a long-running process. */
     int warmUp = 20_000;
 
-    /** How often it is measured what the server can do. The first times are slow. */
+    /** How often the server's maximum throughput is measured. The first trials are slow because of the warm-up. */
     int trials = 5;
 
     UsersBench() {
@@ -92,39 +96,39 @@ final class UsersBench extends Bench.OfRounds {
     }
 
     @Override
-    void check() {
-        super.check();
-        atLeast(1, "--seconds", seconds);
-        demand(rate.orElse(1.0) > 0, "--rate must be more than 0, not " + rate.orElse(1.0));
-        sleeps.forEach(sleep -> atLeast(0, "--sleep", sleep));
-        thresholds.forEach(threshold -> demand(threshold > 0, "--busy must be more than 0, not " + threshold));
+    void validateOptions() {
+        super.validateOptions();
+        requireAtLeast(1, "--seconds", seconds);
+        requireOption(rate.orElse(1.0) > 0, "--rate must be more than 0, not " + rate.orElse(1.0));
+        sleeps.forEach(sleep -> requireAtLeast(0, "--sleep", sleep));
+        thresholds.forEach(threshold -> requireOption(threshold > 0, "--busy must be more than 0, not " + threshold));
     }
 
     @Override
     void measure() throws IOException, SQLException, InterruptedException, ExecutionException {
         out.println("seed " + seed);
-        Map<Scene, Results> all = new EnumMap<>(Scene.class);
-        for (Scene scene : scenes) {
-            try (Primary primary = postgresql ? PostgresPrimary.start(scene) : MariaDbPrimary.start(scene);
+        Map<LoadScenario, Results> all = new EnumMap<>(LoadScenario.class);
+        for (LoadScenario scene : scenes) {
+            try (BenchPrimary primary = postgresql ? PostgresPrimary.start(scene) : MariaDbPrimary.start(scene);
                     GroupNode node =
                             GroupNode.alone(serving, primary.directory().resolve("node"), primary.stores());
                     Experiment experiment = new Experiment(primary, scene, Duration.ofSeconds(seconds))) {
-                node.awaitYes("/check/bench/" + primary.store());
+                node.awaitHttp200("/check/bench/" + primary.store());
                 Freno freno = Freno.at(node.url());
                 for (int check = 0; check < warmUp; check++) {
                     var _ = freno.check("bench", primary.store());
                 }
-                Way asking =
-                        new Way("ask freno", Way.Kind.OTHER, freno.throttler("job", primary.store())::awaitPermission);
-                all.put(scene, compare(scene, experiment, ways(asking, experiment)));
+                Pacing asking = new Pacing(
+                        "ask freno", Pacing.Kind.OTHER, freno.throttler("job", primary.store())::awaitPermission);
+                all.put(scene, compare(scene, experiment, pacings(asking, experiment)));
             }
         }
         if (svg.isPresent()) {
             Files.writeString(svg.get(), Picture.of(server(), all));
         }
-        if (all.containsKey(Scene.SURGE)) {
+        if (all.containsKey(LoadScenario.SURGE)) {
             out.println();
-            out.println(new Verdict(all.get(Scene.SURGE)).criterion());
+            out.println(new Verdict(all.get(LoadScenario.SURGE)).criterion());
         }
     }
 
@@ -132,20 +136,21 @@ final class UsersBench extends Bench.OfRounds {
         return postgresql ? "PostgreSQL" : "MariaDB";
     }
 
-    private List<Way> ways(Way asking, Experiment experiment) {
-        List<Way> ways = new ArrayList<>(List.of(Way.NO_JOB));
-        sleeps.forEach(millis -> ways.add(Way.sleeping(millis)));
-        ways.add(new Way("sleep as long as the chunk took", Way.Kind.OTHER, Thread::sleep));
-        ways.add(asking);
+    private List<Pacing> pacings(Pacing asking, Experiment experiment) {
+        List<Pacing> pacings = new ArrayList<>(List.of(Pacing.NO_JOB));
+        sleeps.forEach(millis -> pacings.add(Pacing.sleeping(millis)));
+        pacings.add(new Pacing("sleep as long as the chunk took", Pacing.Kind.OTHER, Thread::sleep));
+        pacings.add(asking);
         int processors = Runtime.getRuntime().availableProcessors();
         List<Double> usual = List.of(0.35 * processors, 0.5 * processors, 0.75 * processors);
-        (thresholds.isEmpty() ? usual : thresholds).forEach(threshold -> ways.add(experiment.busyAtMost(threshold)));
-        return ways;
+        (thresholds.isEmpty() ? usual : thresholds).forEach(threshold -> pacings.add(experiment.busyAtMost(threshold)));
+        return pacings;
     }
 
-    private Results compare(Scene scene, Experiment experiment, List<Way> ways)
+    private Results compare(LoadScenario scene, Experiment experiment, List<Pacing> pacings)
             throws InterruptedException, ExecutionException, SQLException, IOException {
-        double capacity = experiment.capacity(trials); // also warms up
+        // Measuring the maximum throughput also warms up the server.
+        double capacity = experiment.capacity(trials);
         double perSecond = rate.orElse(SHARE * capacity);
         out.printf(
                 Locale.ROOT,
@@ -154,16 +159,16 @@ final class UsersBench extends Bench.OfRounds {
                 scene.title(),
                 perSecond,
                 capacity,
-                Math.ceilDiv(rounds * ways.size() * (seconds + 1), 60));
+                Math.ceilDiv(rounds * pacings.size() * (seconds + 1), 60));
         Random random = new Random(seed);
-        Results results = new Results(ways);
+        Results results = new Results(pacings);
         for (int round = 1; round <= rounds; round++) {
-            List<Way> order = new ArrayList<>(ways);
+            List<Pacing> order = new ArrayList<>(pacings);
             Collections.shuffle(order, random);
-            for (Way way : order) {
-                Run run = experiment.run(way, perSecond, seed + round);
-                results.add(way, run);
-                out.println("round " + round + ": " + way + ": " + run);
+            for (Pacing pacing : order) {
+                RunResult run = experiment.run(pacing, perSecond, seed + round);
+                results.add(pacing, run);
+                out.println("round " + round + ": " + pacing + ": " + run);
             }
         }
         new Report(results).lines().forEach(out::println);

@@ -1,6 +1,9 @@
 /**
- * Measurements of whole nodes, run as processes of their own against real databases from the lab, alone or in a group. Each is a command, and
- * prints its numbers with what they mean; {@code docs/performance.md} keeps what was measured and how to repeat it.
+ * The subcommands of {@code freno bench}. Most of them run freno as child processes, alone or in a raft group, against
+ * real databases, and print what they measure. {@code docs/performance.md} records the results.
+ *
+ * <p>For example, {@code freno bench reaction} executes {@code STOP SLAVE SQL_THREAD} on a replica, sends a check every
+ * millisecond, and prints the time between the lag crossing the threshold and the first HTTP 429.
  */
 @NullMarked
 package dev.freno.bench;

@@ -2,7 +2,7 @@ package dev.freno.demo;
 
 import dev.freno.bench.Bench;
 import dev.freno.bench.GroupNode;
-import dev.freno.bench.Stores;
+import dev.freno.bench.StoresJson;
 import dev.freno.cli.change.Change;
 import dev.freno.cli.change.ChangeRun;
 import dev.freno.cli.terminal.Colour;
@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** The story of the demonstration, from starting the servers to the table at the end. */
+/**
+ * Runs {@code freno demo}: starts the servers, runs a bulk job without and with throttling, and prints a comparison.
+ */
 final class Demo {
     static final double THRESHOLD = 0.5;
     static final String APP = "bulk-job";
@@ -36,68 +38,71 @@ final class Demo {
     }
 
     /**
-     * Runs it; about a minute.
+     * Runs the demo, which takes about a minute.
      *
-     * @param wantedPort where freno serves; another port is taken if that one is in use
-     * @param keep whether everything goes on at the end, until this JVM is ended
+     * @param wantedPort freno's HTTP port; a free port is used if this port is taken
+     * @param keep true to leave freno and the databases running after the demo, until the JVM is stopped
      */
     void run(boolean postgresql, int wantedPort, boolean keep) throws IOException, SQLException, InterruptedException {
-        try (Scene scene = postgresql ? PostgresScene.open(terminal) : MariaDbScene.open(terminal);
+        try (DemoScenario scenario = postgresql ? PostgresScenario.open(terminal) : MariaDbScenario.open(terminal);
                 GroupNode node = GroupNode.alone(
-                        Bench.serving(),
-                        isFree(wantedPort) ? wantedPort : FreePorts.next(),
-                        scene.lab.directory().resolve("freno"),
-                        Stores.of(
-                                scene.kind,
-                                scene.lab.probeUser(),
+                        Bench.serveCommand(),
+                        isPortFree(wantedPort) ? wantedPort : FreePorts.next(),
+                        scenario.lab.directory().resolve("freno"),
+                        StoresJson.of(
+                                scenario.kind,
+                                scenario.lab.probeUser(),
                                 "\"ThrottleThreshold\": " + THRESHOLD + ", ",
-                                List.of(Stores.store("demo", "", Stores.addresses(scene.watched())))))) {
-            node.awaitYes("/check/demo/" + scene.store());
-            node.awaitYes("/explain/demo/" + scene.store()); // the first one takes longer than a picture may
+                                List.of(StoresJson.store(
+                                        "demo", "", StoresJson.addresses(scenario.monitoredServers())))))) {
+            node.awaitHttp200("/check/demo/" + scenario.store());
+            // Warm up /explain, because the first request takes longer than one frame of the live chart.
+            node.awaitHttp200("/explain/demo/" + scenario.store());
             String url = node.url();
             Freno freno = Freno.at(url);
-            scene.rule().forEach(terminal::say);
+            scenario.describeThresholds().forEach(terminal::say);
             terminal.say("Watch it in a browser: " + url + "/");
-            title("1. The job asks nobody, and works as fast as it can.");
-            JobRun.Result without = new JobRun(scene, freno, new RunView(terminal, scene, node, null), false).play();
-            tell(without, scene);
-            title(String.format(
+            printTitle("1. The job asks nobody, and works as fast as it can.");
+            JobRun.Result without =
+                    new JobRun(scenario, freno, new RunView(terminal, scenario, node, null), false).run();
+            printResult(without, scenario);
+            printTitle(String.format(
                     Locale.ROOT,
                     "2. The job asks freno before every %,d rows, and waits when it is told to.",
-                    scene.chunk));
-            RunView view = new RunView(terminal, scene, node, without.lags());
-            JobRun.Result asking = new JobRun(scene, freno, view, true).play();
-            tell(asking, scene);
-            title("How far a " + scene.replica + " was behind");
-            view.compare(List.of(without, asking));
-            printTable(List.of(without, asking), scene.rows);
-            purge(scene);
+                    scenario.chunk));
+            RunView view = new RunView(terminal, scenario, node, without.lags());
+            JobRun.Result asking = new JobRun(scenario, freno, view, true).run();
+            printResult(asking, scenario);
+            printTitle("How far a " + scenario.replica + " was behind");
+            view.printComparison(List.of(without, asking));
+            printTable(List.of(without, asking), scenario.rows);
+            demonstratePurge(scenario);
             if (keep) {
-                invite(url, scene, node);
-                goOn(scene, freno);
+                printCommandsToTry(url, scenario, node);
+                generateTrafficForever(scenario, freno);
             }
         }
     }
 
-    /** What most people want, in one command and without a freno service. */
-    private void purge(Scene scene) throws IOException {
-        Task.Delete work = scene.purge();
-        title("And a job as one command. It finds the replicas and watches them itself:");
-        terminal.say("$ freno change --database " + scene.database() + " \\");
+    /** Demonstrates {@code freno change}, which purges rows with one command and needs no freno service. */
+    private void demonstratePurge(DemoScenario scenario) throws IOException {
+        Task.Delete work = scenario.purgeTask();
+        printTitle("And a job as one command. It finds the replicas and watches them itself:");
+        terminal.say("$ freno change --database " + scenario.database() + " \\");
         terminal.say("    --delete-from " + work.table() + " --where '" + work.where() + "'");
         Duration limit = Duration.ofMillis((long) (THRESHOLD * 1e3));
         Change.Guard guard = new Change.Guard(null, "", APP, limit, List.of(), false, List.of(), null);
         Change.Pace pace = new Change.Pace(Duration.ofMillis(50), limit, null, false, false);
         new ChangeRun(
                         new Change(work, "", guard, pace),
-                        scene.database(),
+                        scenario.database(),
                         Duration.ZERO,
                         false,
                         ChangeRun.Output.to(terminal))
                 .run();
     }
 
-    private static boolean isFree(int port) {
+    private static boolean isPortFree(int port) {
         try (ServerSocket socket = new ServerSocket(port)) {
             return socket.isBound();
         } catch (IOException e) {
@@ -105,17 +110,17 @@ final class Demo {
         }
     }
 
-    private void title(String text) {
+    private void printTitle(String text) {
         terminal.say("");
         terminal.say(terminal.paint(Colour.BOLD, text));
     }
 
-    private void tell(JobRun.Result result, Scene scene) {
+    private void printResult(JobRun.Result result, DemoScenario scenario) {
         terminal.say(String.format(
                 Locale.ROOT,
                 "   Done after %.1f s. A %s was up to %.1f s behind.",
                 result.time(),
-                scene.replica,
+                scenario.replica,
                 result.lags().worst()));
         result.rest().stream().skip(1).forEach(line -> terminal.say("   " + line));
     }
@@ -138,47 +143,49 @@ final class Demo {
         }
     }
 
-    /** Tells how to try what is running. */
-    private void invite(String url, Scene scene, GroupNode node) {
+    /** Prints commands that the user can try against the running freno node. */
+    private void printCommandsToTry(String url, DemoScenario scenario, GroupNode node) {
         String freno = "  " + System.getProperty("freno.command", "freno");
-        DatabaseServer first = scene.lab.replica(0);
+        DatabaseServer first = scenario.lab.replica(0);
         List.of(
                         "",
                         "Everything keeps running until Ctrl-C: two jobs ask and write, and each minute",
-                        scene.replica + " 2 stands still for a while.",
-                        "Watch it, throttle a job, or skip the " + scene.replica + ": " + url + "/",
+                        scenario.replica + " 2 stands still for a while.",
+                        "Watch it, throttle a job, or skip the " + scenario.replica + ": " + url + "/",
                         "Or try, in another terminal:",
                         "  export FRENO_URL=" + url,
                         freno + " watch",
-                        freno + " explain --app my-job --store " + scene.store(),
+                        freno + " explain --app my-job --store " + scenario.store(),
                         freno + " throttle my-job --for 5m --ratio 0.5",
                         freno + " skip-host " + first.address(),
-                        "  curl -i " + url + "/check/my-job/" + scene.store(),
+                        "  curl -i " + url + "/check/my-job/" + scenario.store(),
                         "The configuration is " + node.config())
                 .forEach(terminal::say);
-        if (first instanceof LabServer) { // PostgreSQL has a process for each connection
-            terminal.say("To freeze " + scene.replica + " 1: kill -STOP " + first.pid() + "; then kill -CONT "
+        // Only for MariaDB: PostgreSQL has a process per connection, so one SIGSTOP would not freeze the server.
+        if (first instanceof LabServer) {
+            terminal.say("To freeze " + scenario.replica + " 1: kill -STOP " + first.pid() + "; then kill -CONT "
                     + first.pid());
         }
     }
 
     /**
-     * Two jobs write a row now and then, some megabytes an hour, and a replica stands still for some seconds of each
-     * minute.
+     * Generates traffic for {@code --keep} until the JVM is stopped: two throttled jobs insert a few megabytes an hour,
+     * and one replica's link hangs for some seconds about once a minute.
      */
-    private static void goOn(Scene scene, Freno freno) throws SQLException, InterruptedException {
-        try (Connection connection = scene.lab.primary().connect();
+    private static void generateTrafficForever(DemoScenario scenario, Freno freno)
+            throws SQLException, InterruptedException {
+        try (Connection connection = scenario.lab.primary().connect();
                 Statement statement = connection.createStatement()) {
             for (long begin = System.nanoTime(); ; Thread.sleep(250)) {
                 for (String app : List.of("archiver", "backfill:users")) {
-                    if (freno.isWritable(app, scene.store())) {
-                        statement.executeUpdate(scene.row());
+                    if (freno.isWritable(app, scenario.store())) {
+                        statement.executeUpdate(scenario.insertRowStatement());
                     }
                 }
                 if ((System.nanoTime() - begin) % (WELL_NANOS + STALLED_NANOS) > WELL_NANOS) {
-                    scene.link.back().hang();
+                    scenario.link.back().hang();
                 } else {
-                    scene.link.heal();
+                    scenario.link.heal();
                 }
             }
         }

@@ -15,98 +15,101 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** The bulk job at work, chunk after chunk, while things go wrong. It is shown until all replicas have caught up. All times are in seconds. */
+/**
+ * One run of the demo's bulk job. Injects the scheduled faults, and displays the replication lag until all replicas
+ * have caught up. All times are in seconds.
+ */
 final class JobRun {
     private static final double REFUSED_PAUSE = 0.05;
     private static final long PICTURE_NANOS = 100_000_000;
     private static final double CATCH_UP_LIMIT = 30;
     private static final double CAUGHT_UP = 0.3;
 
-    private final Scene scene;
+    private final DemoScenario scenario;
     private final Freno freno;
     private final RunView view;
-    private final boolean asks;
+    private final boolean isThrottled;
     private final AtomicInteger done = new AtomicInteger();
     private final AtomicLong waitedNanos = new AtomicLong();
     private volatile boolean waiting;
 
     /**
-     * What came of it.
+     * The measurements of one run of the demo's bulk job.
      *
-     * @param waited how long the job waited because it was told to
-     * @param lags until all replicas had caught up
-     * @param rest {@link Scene#end()}
+     * @param waited the seconds that the job spent throttled
+     * @param lags the replication lag from the start of the run until all replicas had caught up
+     * @param rest further results of the scenario, from {@link DemoScenario#endRun()}
      */
-    record Result(String name, double time, double waited, Lags lags, List<String> rest) {}
+    record Result(String name, double time, double waited, LagSeries lags, List<String> rest) {}
 
-    JobRun(Scene scene, Freno freno, RunView view, boolean asks) {
-        this.scene = scene;
+    JobRun(DemoScenario scenario, Freno freno, RunView view, boolean isThrottled) {
+        this.scenario = scenario;
         this.freno = freno;
         this.view = view;
-        this.asks = asks;
+        this.isThrottled = isThrottled;
     }
 
-    /** Plays it through, once. */
-    Result play() throws SQLException, InterruptedException {
-        scene.begin();
-        // The first check of a JVM takes longer, which would be the job's time.
-        var _ = freno.check("onlooker", scene.store());
+    /** Runs the bulk job while injecting faults and displaying the lag. Call this method only once. */
+    Result run() throws SQLException, InterruptedException {
+        scenario.beginRun();
+        // Warm up the client, so that the slow first check of a JVM is not counted in the job's time.
+        var _ = freno.check("onlooker", scenario.store());
         NavigableMap<Double, Runnable> events = new TreeMap<>();
-        scene.troubles().forEach(trouble -> {
+        scenario.scheduledFaults().forEach(trouble -> {
             events.put(trouble.from(), trouble.begin());
             events.put(trouble.until(), trouble.end());
         });
         long start = System.nanoTime();
         FutureTask<Double> job = new FutureTask<>(() -> {
-            work();
-            return since(start);
+            executeChunks();
+            return secondsSince(start);
         });
         Thread.ofPlatform().daemon().name("bulk-job").start(job);
-        List<Lags.Point> points = new ArrayList<>();
+        List<LagSeries.Point> points = new ArrayList<>();
         try {
             double worst = 0;
             while (!job.isDone() || !events.isEmpty() || worst > CAUGHT_UP) {
-                double elapsed = since(start);
+                double elapsed = secondsSince(start);
                 if (job.isDone() && elapsed > job.get() + CATCH_UP_LIMIT) {
                     break;
                 }
-                List<Double> lags = scene.lags();
+                List<Double> lags = scenario.measureLags();
                 worst = Collections.max(lags);
-                points.add(new Lags.Point(elapsed, worst));
+                points.add(new LagSeries.Point(elapsed, worst));
                 while (!events.isEmpty() && events.firstKey() <= elapsed) {
                     events.pollFirstEntry().getValue().run();
                 }
                 String doing = job.isDone() ? "is done" : waiting ? "waits" : "works";
-                view.show(elapsed, doing, done.get(), lags, new Lags(points));
+                view.show(elapsed, doing, done.get(), lags, new LagSeries(points));
                 LockSupport.parkNanos(PICTURE_NANOS);
             }
             return new Result(
-                    asks ? "asking freno" : "without asking",
+                    isThrottled ? "asking freno" : "without asking",
                     job.get(),
                     waitedNanos.get() / 1e9,
-                    new Lags(points),
-                    scene.end());
+                    new LagSeries(points),
+                    scenario.endRun());
         } catch (ExecutionException e) {
             throw new SQLException("the job has failed", e.getCause());
         }
     }
 
-    private static double since(long nanos) {
+    private static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
     }
 
-    /** The job: does all its chunks. */
-    private void work() throws SQLException {
-        try (Connection connection = scene.lab.primary().connect();
+    /** Executes all chunks of the bulk job. A throttled job sends a check to freno before each chunk. */
+    private void executeChunks() throws SQLException {
+        try (Connection connection = scenario.lab.primary().connect();
                 Statement statement = connection.createStatement()) {
-            while (done.get() < scene.rows) {
+            while (done.get() < scenario.rows) {
                 long start = System.nanoTime();
-                waiting = asks && !freno.isWritable(Demo.APP, scene.store());
+                waiting = isThrottled && !freno.isWritable(Demo.APP, scenario.store());
                 if (!waiting) {
-                    statement.executeUpdate(scene.work(done.getAndAdd(scene.chunk)));
+                    statement.executeUpdate(scenario.chunkStatement(done.getAndAdd(scenario.chunk)));
                 }
-                double least = waiting ? REFUSED_PAUSE : scene.pace;
-                LockSupport.parkNanos((long) ((least - since(start)) * 1e9));
+                double least = waiting ? REFUSED_PAUSE : scenario.pace;
+                LockSupport.parkNanos((long) ((least - secondsSince(start)) * 1e9));
                 waitedNanos.addAndGet(waiting ? System.nanoTime() - start : 0);
             }
         }

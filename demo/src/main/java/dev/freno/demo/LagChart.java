@@ -7,11 +7,12 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
- * Draws lag over time as columns of characters. Whatever one chart draws has the same scales, so that it can be compared.
- * A column stands where the lag was over the threshold; elsewhere one sees the line of the threshold. Immutable.
+ * Draws replication lag over time as a bar chart of characters. All runs drawn by one instance share the same scales,
+ * so that the runs can be compared. Bars appear only where the lag exceeded the threshold; elsewhere the threshold line
+ * is visible. Immutable.
  */
 final class LagChart {
-    /** Eighths of a character's height. */
+    /** Block characters for the top of a bar, indexed by their height in eighths of a line. */
     private static final String EIGHTHS = " ▁▂▃▄▅▆▇█";
 
     private static final int MARGIN = 8;
@@ -27,10 +28,10 @@ final class LagChart {
     private final BiFunction<Colour, String, String> painter;
 
     /**
-     * Fixes the scales, for runs of this span and this highest lag, in seconds.
+     * Creates a chart whose axes cover {@code span} seconds of time and {@code highest} seconds of lag.
      *
-     * @param width of all that it draws, with its labels, where that is possible
-     * @param rows how high it draws each run
+     * @param width the chart's width in characters, including labels; exceeded only if too few columns would remain
+     * @param rows the height of each run's plot, in lines
      */
     LagChart(
             int width,
@@ -47,8 +48,8 @@ final class LagChart {
         this.painter = painter;
     }
 
-    /** A run, from the highest row to the one above the time. */
-    List<String> plot(Lags lags) {
+    /** Returns the text lines that plot the lag of one run, top line first, without the time axis. */
+    List<String> plot(LagSeries lags) {
         double[] heights = lags.highest(columns, span);
         return IntStream.iterate(rows - 1, row -> row >= 0, row -> row - 1)
                 .mapToObj(row -> (label(row) + row(row, heights)).stripTrailing())
@@ -87,8 +88,8 @@ final class LagChart {
         return text.isBlank() ? text : painter.apply(over ? Colour.RED : Colour.YELLOW, text);
     }
 
-    /** The axis of the time, and its labels. */
-    List<String> time() {
+    /** Returns two text lines: the time axis and its labels. */
+    List<String> timeAxis() {
         int every = TICK_SECONDS.stream()
                 .filter(seconds -> seconds * columns / span >= TICK_COLUMNS)
                 .findFirst()
@@ -109,8 +110,8 @@ final class LagChart {
         return (int) (second / span * columns);
     }
 
-    /** A stretch of time with a text in it, to stand below the axis. */
-    String stretch(double from, double until, String text) {
+    /** Returns a labelled bracket that marks a time interval, to be printed below the time axis. */
+    String intervalBracket(double from, double until, String text) {
         int begin = column(from);
         int length = Math.min(columns, column(until)) - begin;
         int spare = length - text.length() - 4;

@@ -35,7 +35,7 @@ public final class BuiltFreno {
      * What serves, to be followed by the name of a configuration file. It is the program that the tests of the module {@code cli} have
      * installed, if they ran before: a start of that one takes the least CPU.
      */
-    public static List<String> serving() {
+    public static List<String> serveCommand() {
         Path home = MODULE.resolve("../cli/target/installed");
         boolean isInstalled = JAR.toFile().exists()
                 && home.resolve("lib/.trained").toFile().lastModified()

@@ -17,7 +17,7 @@ class CheckBenchIT {
     void check_besideAnother_printsATableInWhichAllIsAnswered() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CheckBench bench = new CheckBench();
-        bench.serving = BuiltFreno.serving();
+        bench.serving = BuiltFreno.serveCommand();
         bench.beside = Optional.of(String.join(" ", bench.serving));
         bench.rounds = 1;
         bench.seconds = 0;

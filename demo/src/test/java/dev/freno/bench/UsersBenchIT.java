@@ -2,7 +2,7 @@ package dev.freno.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.bench.users.Scene;
+import dev.freno.bench.users.LoadScenario;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -23,14 +23,14 @@ class UsersBenchIT {
             throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         UsersBench bench = new UsersBench();
-        bench.serving = BuiltFreno.serving();
+        bench.serving = BuiltFreno.serveCommand();
         bench.postgresql = postgresql;
         bench.rounds = 1;
         bench.seconds = 1;
         bench.warmUp = 1;
         bench.trials = 1;
         bench.rate = Optional.of(20.0);
-        bench.scenes = List.of(Scene.SURGE);
+        bench.scenes = List.of(LoadScenario.SURGE);
         bench.sleeps = List.of(20);
         bench.thresholds = List.of(50.0);
         bench.svg = Optional.of(directory.resolve("users.svg"));

@@ -1,15 +1,16 @@
 package dev.freno.bench.faults;
 
 /**
- * What a call asks for, about an app, or about a host that no store has. Rules are of all or nothing and never expire, so that chance and
- * time play no part. The last command that acted is also what is in force.
+ * The kind of request that a client of the fault suite sends about an app, or about a host that is in no store. Rules
+ * have the ratio 0 or 1 and do not expire during a run, so results depend on neither chance nor time. The commands also
+ * denote the state of a rule, which is the last command that took effect.
  */
 enum Action {
-    /** Throttles at a ratio of 1: no check is allowed. Skipping a host is the same rule. */
+    /** Throttles an app with ratio 1, so that all its checks are refused. For a host, skips the host. */
     DENY,
-    /** Throttles at a ratio of 0: a rule, and every check is allowed. */
+    /** Throttles an app with ratio 0, so that a rule exists but refuses no check. */
     ALLOW,
-    /** Lifts the rule. */
+    /** Removes the rule: unthrottles the app, or recovers the skipped host. */
     LIFT,
     CHECK_STEADY,
     CHECK_SHAKY;
@@ -21,7 +22,7 @@ enum Action {
         return compareTo(LIFT) <= 0;
     }
 
-    /** The HTTP request for it. */
+    /** Returns the HTTP path that performs this action on the given app or host. */
     String path(String subject) {
         boolean isHost = subject.startsWith(HOST_PREFIX);
         return switch (this) {

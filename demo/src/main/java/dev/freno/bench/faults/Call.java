@@ -7,35 +7,35 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One call of a client. Immutable.
+ * One HTTP request of a fault suite client, with its timing and outcome. Immutable.
  *
- * @param node which node was asked, from 1
- * @param subject the app or host that it is about
- * @param startNanos before its first byte was sent
- * @param endNanos after its last byte came, or when it was given up
- * @param outcome what that proves
- * @param answer status and reason, or what went wrong
+ * @param node the number of the node that the request was sent to, counted from 1
+ * @param subject the app or host that the request concerns
+ * @param startNanos the time before the first byte was sent
+ * @param endNanos the time after the last byte arrived, or when the request failed
+ * @param outcome the conclusion that the response allows about the rules
+ * @param answer the HTTP status and reason, or the error message
  */
 record Call(int node, String subject, Action action, long startNanos, long endNanos, Outcome outcome, String answer) {
     private static final Pattern REASON = Pattern.compile("\"Reason\":\"([A-Z_]+)\"");
     private static final Set<String> OF_STORE =
             Set.of("THRESHOLD_EXCEEDED", "STALE", "PROBE_FAILED", "NOT_COLLECTED_YET", "NO_HOSTS");
 
-    /** What a call's answer, or the lack of one, proves. */
+    /** The conclusion that a response, or a missing response, allows about the throttling rules. */
     enum Outcome {
-        /** A command: it is in force. */
+        /** The node confirmed that the command has taken effect. */
         ACKNOWLEDGED,
-        /** A command: it surely was not and never will be in force. */
+        /** The command was rejected or never sent, so it will never take effect. */
         NOTHING,
-        /** A command: it may come into force at any time from its beginning on, or never. */
+        /** The command may take effect at any time after it was sent, or never. */
         UNKNOWN,
-        /** A check: allowed, by rules and store. */
+        /** The check was allowed, by both the throttling rules and the store's metric. */
         ALLOWED,
-        /** A check: the rules let it pass, the store did not. */
+        /** No throttling rule refused the check, but the state of the store did. */
         HELD_BY_STORE,
-        /** A check: a rule refused it. */
+        /** A throttling rule refused the check. */
         DENIED,
-        /** A check: the answer says nothing about the rules, or there is none. */
+        /** The check got no response, or a response that reveals nothing about the throttling rules. */
         NOTHING_LEARNED
     }
 
@@ -52,7 +52,7 @@ record Call(int node, String subject, Action action, long startNanos, long endNa
                 answer.status() + " " + (reason.isEmpty() ? answer.body().strip() : reason));
     }
 
-    /** By the HTTP contract; when in doubt, unknown. */
+    /** Classifies the response to a command. The outcome is UNKNOWN unless the HTTP contract guarantees another. */
     private static Outcome ofCommand(TimedAnswer answer) {
         if (answer.status() == 200) {
             return Outcome.ACKNOWLEDGED;
@@ -63,7 +63,10 @@ record Call(int node, String subject, Action action, long startNanos, long endNa
         return surelyNothing ? Outcome.NOTHING : Outcome.UNKNOWN;
     }
 
-    /** Rules come before the store, so an answer about the store tells that no rule refused. */
+    /**
+     * Classifies the response to a check. freno evaluates rules first, so a refusal by the store proves that no rule
+     * refused the check.
+     */
     private static Outcome ofCheck(TimedAnswer answer, String reason) {
         if (answer.status() == 200) {
             return Outcome.ALLOWED;
@@ -74,7 +77,7 @@ record Call(int node, String subject, Action action, long startNanos, long endNa
         return OF_STORE.contains(reason) ? Outcome.HELD_BY_STORE : Outcome.NOTHING_LEARNED;
     }
 
-    /** In one line, with times in milliseconds of an arbitrary zero. */
+    /** Formats the request as one log line, with times in milliseconds from an arbitrary origin. */
     @Override
     public String toString() {
         return String.format(

@@ -3,7 +3,7 @@ package dev.freno.bench.faults;
 import dev.freno.bench.GroupNode;
 import dev.freno.bench.NodeClient;
 import dev.freno.bench.NodeGroup;
-import dev.freno.bench.Stores;
+import dev.freno.bench.StoresJson;
 import dev.freno.lab.Eventually;
 import dev.freno.lab.LabCluster;
 import dev.freno.lab.LabServer;
@@ -21,49 +21,50 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Hurts a group of three for a time, round after round, and judges what its clients saw. A round is a fault, or two at once, and
- * their healing. The same seed makes the same plan; which node leads when it strikes is up to the group.
+ * Injects faults into a raft group of three nodes, and verifies the responses that clients received. Each round injects
+ * one fault, or two overlapping faults, and then repairs them. The same seed yields the same faults, but which node is
+ * the leader is not deterministic.
  *
- * <p>It ends with a result, whatever happens to the group or to the suite's own tools. From time to time, and at the end, the
- * clients stop, and the rules on all nodes are compared with what they did.
+ * <p>The suite always ends with a result, even if the group or the fault injection fails. Periodically, and at the end,
+ * the clients stop, and the rules on all nodes are compared with the clients' commands.
  *
- * <p>For one thread; {@link #run} blocks.
+ * <p>Not thread-safe; {@link #run} blocks.
  */
 public final class FaultSuite implements AutoCloseable {
-    /** The name of the store that is healthy all the time, as long as its replica is none that has become the primary. */
+    /** The name of the store whose only replica is never stalled or frozen, although a failover may promote it. */
     public static final String STEADY = "steady";
 
-    /** That of the store with the same replica and the one that is hurt. */
+    /** The name of the store that contains both the healthy replica and the replica that gets stalled or frozen. */
     static final String SHAKY = "shaky";
 
-    /** The lag above which writes are refused. */
+    /** The replication lag above which freno must refuse checks. */
     static final Duration THRESHOLD = Duration.ofSeconds(1);
 
-    /** Of the lab's replicas, the one that is never hurt, and takes the place of a primary that is. */
+    /** The index of the replica that is never stalled or frozen, and that is promoted in a failover or switchover. */
     static final int HEALTHY_REPLICA = 0;
 
     private static final int CLIENTS = 3;
     private static final Duration TRUTH_INTERVAL = Duration.ofMillis(20);
     private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(90);
 
-    final Journal journal;
+    final CallJournal journal;
     private final LabCluster lab;
     private final long seed;
     private final PrintStream out;
     private final NodeGroup group;
     private final LeaderWatch watch;
     private final TrueLag truth;
-    private final Injector injector;
+    private final FaultInjector injector;
     private int rounds;
     private int clients;
 
     /**
-     * Starts the group.
+     * Starts the raft group of freno nodes.
      *
-     * @param lab databases with two replicas; they are healthy again at the end
-     * @param serving what serves on each node, to be followed by the name of a configuration file
-     * @param directory for files; {@code calls.log} is the history of the last calls
-     * @param out for the progress
+     * @param lab a primary with two replicas, which are healthy again after the run
+     * @param serving for each node, the command line that starts it; the path of a configuration file is appended
+     * @param directory the directory for all files, including {@code calls.log} with the latest requests
+     * @param out the stream for progress messages
      */
     public FaultSuite(LabCluster lab, List<List<String>> serving, long seed, Path directory, PrintStream out)
             throws IOException {
@@ -71,64 +72,70 @@ public final class FaultSuite implements AutoCloseable {
         this.seed = seed;
         this.out = out;
         out.println("seed " + seed);
-        journal = new Journal(directory.resolve("calls.log"));
+        journal = new CallJournal(directory.resolve("calls.log"));
         group = new NodeGroup(serving, stores(lab), directory);
         watch = new LeaderWatch(group);
         truth = new TrueLag(lab, TRUTH_INTERVAL);
-        injector = new Injector(group, lab, journal);
+        injector = new FaultInjector(group, lab, journal);
     }
 
-    /** The two stores, with the usual metric, as a member of the JSON object {@code Stores}. */
+    /** Returns the JSON configuration of the stores "steady" and "shaky", both with the default lag metric. */
     public static String stores(LabCluster lab) {
-        List<String> hosts = Stores.addresses(lab.replicas());
-        return Stores.of(
+        List<String> hosts = StoresJson.addresses(lab.replicas());
+        return StoresJson.of(
                 "MySQL",
                 lab.probeUser(),
                 "\"ThrottleThreshold\": " + THRESHOLD.toSeconds() + ", ",
-                List.of(Stores.store(STEADY, "", List.of(hosts.get(HEALTHY_REPLICA))), Stores.store(SHAKY, "", hosts)));
+                List.of(
+                        StoresJson.store(STEADY, "", List.of(hosts.get(HEALTHY_REPLICA))),
+                        StoresJson.store(SHAKY, "", hosts)));
     }
 
-    /** Runs for this time, after which no round is begun. Returns how many violations there were, 100 at most. */
+    /**
+     * Runs rounds of faults until the time is over or a violation is found. Returns the number of violations, at most
+     * 100.
+     */
     public int run(Duration time) {
-        Plan plan = new Plan(seed);
+        FaultPlan plan = new FaultPlan(seed);
         long end = System.nanoTime() + time.toNanos();
         do {
             List<RuleClient> working = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 working.add(new RuleClient(++clients, seed, group, watch, journal));
             }
-            while (goesOn(end) && !journal.isFull()) {
-                round(plan.next());
+            while (shouldContinue(end) && !journal.isFull()) {
+                runRound(plan.next());
             }
             working.forEach(RuleClient::close);
             compareRules();
-            judge();
-        } while (goesOn(end) && liftAllRules());
-        if (journal.acknowledged() == 0 || watch.total() == 0) { // where nothing was seen, nothing was tried
-            journal.violated("nothing to judge: no command acknowledged, or no leader seen", List.of());
+            verifyLeadersAndChecks();
+        } while (shouldContinue(end) && liftAllRules());
+        // A run without an acknowledged command or a leader has tested nothing, and must not pass.
+        if (journal.acknowledged() == 0 || watch.total() == 0) {
+            journal.recordViolation("nothing to judge: no command acknowledged, or no leader seen", List.of());
         }
         out.println(
                 rounds + " rounds, " + watch.changes() + " leader changes, " + watch.total() + " answers of leaders");
         journal.counts().forEach((what, count) -> out.println("  " + what + ": " + count));
-        journal.troubles().forEach(out::println);
+        journal.suiteErrors().forEach(out::println);
         journal.violations().forEach(out::println);
         out.println(journal.violations().isEmpty() ? "no violations" : "promises were broken");
         return journal.violations().size();
     }
 
-    private boolean goesOn(long end) {
+    private boolean shouldContinue(long end) {
         return System.nanoTime() < end && journal.violations().isEmpty();
     }
 
-    private void round(Plan.Round round) {
+    private void runRound(FaultPlan.Round round) {
         rounds++;
         List<String> done = new ArrayList<>();
-        for (Plan.Fault fault : round.faults()) {
-            journal.attempt(fault.kind().toString(), () -> done.add(injector.begin(fault)));
+        for (FaultPlan.Fault fault : round.faults()) {
+            journal.attempt(fault.kind().toString(), () -> done.add(injector.inject(fault)));
             journal.note("# at " + System.nanoTime() / 1e6 + " ms: " + String.join(" + ", done));
             LockSupport.parkNanos(fault.time().toNanos());
         }
-        reportDeaths();
+        reportCrashedNodes();
         journal.note("# at " + System.nanoTime() / 1e6 + " ms: heal");
         long healed = System.nanoTime();
         injector.healAll();
@@ -136,12 +143,12 @@ public final class FaultSuite implements AutoCloseable {
             var _ = group.awaitLeader();
             group.awaitAll();
         } catch (AssertionError e) {
-            journal.violated("no recovery after all is healed: " + e.getMessage(), List.of(group.logs()));
+            journal.recordViolation("no recovery after all is healed: " + e.getMessage(), List.of(group.logs()));
         }
-        reportDeaths();
+        reportCrashedNodes();
         long recovered = System.nanoTime();
         LockSupport.parkNanos(round.quiet().toNanos());
-        judge();
+        verifyLeadersAndChecks();
         out.printf(
                 Locale.ROOT,
                 "round %3d  %-40s all well %5d ms after healing, %d leader changes, %d commands acknowledged, %d"
@@ -154,32 +161,35 @@ public final class FaultSuite implements AutoCloseable {
                 journal.violations().size());
     }
 
-    /** None of the faults is a reason for a node to end. */
-    private void reportDeaths() {
+    /** Records a violation for each node that has exited by itself, because no injected fault justifies a crash. */
+    private void reportCrashedNodes() {
         group.nodes().stream()
                 .filter(GroupNode::hasDied)
-                .forEach(node -> journal.violated(node.name() + " has ended by itself", List.of(node.log())));
+                .forEach(node -> journal.recordViolation(node.name() + " has ended by itself", List.of(node.log())));
     }
 
-    /** No two nodes may lead at once, and no check may be allowed while a replica of its store is behind by more than the threshold. */
-    private void judge() {
-        watch.takeProofs().forEach(proof -> journal.violated("two leaders at once", proof));
-        List<Injector.BadPeriod> badPeriods = injector.takeBadPeriods();
+    /**
+     * Verifies that no two nodes were leader at once, and that no check was allowed while a replica of its store lagged
+     * by more than the threshold.
+     */
+    private void verifyLeadersAndChecks() {
+        watch.takeProofs().forEach(proof -> journal.recordViolation("two leaders at once", proof));
+        List<FaultInjector.StallPeriod> stallPeriods = injector.takeStallPeriods();
         journal.attempt("read the databases", truth::awaitKnown);
         for (Call call : journal.takeAllowed()) {
-            badPeriods.stream()
+            stallPeriods.stream()
                     .filter(period -> period.forbids(call))
-                    .forEach(period -> journal.violated("allowed without fresh data", List.of(period, call)));
+                    .forEach(period -> journal.recordViolation("allowed without fresh data", List.of(period, call)));
             List<LabServer> hosts =
                     call.action() == Action.CHECK_SHAKY ? lab.replicas() : List.of(lab.replica(HEALTHY_REPLICA));
             Duration lag = truth.atLeast(hosts, call.startNanos(), call.endNanos());
             if (lag.compareTo(THRESHOLD) > 0) {
-                journal.violated("allowed while a replica was " + lag + " behind", List.of(call));
+                journal.recordViolation("allowed while a replica was " + lag + " behind", List.of(call));
             }
         }
     }
 
-    /** All nodes must have the same rules, and those must be what the clients' calls lead to. */
+    /** Verifies that all nodes have the same rules, and that the clients' commands can explain those rules. */
     private void compareRules() {
         try {
             List<Map<String, Double>> rules = Eventually.eventually(
@@ -191,19 +201,19 @@ public final class FaultSuite implements AutoCloseable {
                             .toList(),
                     all -> all.size() == 1);
             differences(rules.getFirst(), journal.possibleRules())
-                    .forEach(subject -> journal.violated(
+                    .forEach(subject -> journal.recordViolation(
                             "at the end " + subject + " is in a state that no order of its calls leads to",
                             journal.callsOf(subject)));
         } catch (AssertionError | IllegalStateException e) {
-            journal.violated(String.valueOf(e.getMessage()), List.of(group.logs()));
+            journal.recordViolation(String.valueOf(e.getMessage()), List.of(group.logs()));
         }
     }
 
     /**
-     * The subjects whose rule is none that may be in force.
+     * Returns the apps and hosts whose actual rule cannot result from the clients' commands.
      *
-     * @param ratios of the rules that are
-     * @param possible the states each subject may be in; the others have no rule
+     * @param ratios the throttle ratio of each rule that the nodes list
+     * @param possible the permitted states of each app or host; any other app or host must have no rule
      */
     static Set<String> differences(Map<String, Double> ratios, Map<String, Set<Action>> possible) {
         Set<String> subjects = new TreeSet<>(ratios.keySet());
@@ -216,7 +226,7 @@ public final class FaultSuite implements AutoCloseable {
         return subjects;
     }
 
-    /** Makes room for more: a node holds 10,000 rules. Whether there is any. */
+    /** Removes all rules, because a node stores at most 10,000. Returns false if the rules could not be removed. */
     private boolean liftAllRules() {
         try {
             Eventually.eventually(RECOVERY_LIMIT, () -> {
@@ -233,7 +243,7 @@ public final class FaultSuite implements AutoCloseable {
             journal.forgetRules();
             return true;
         } catch (AssertionError e) {
-            journal.violated(String.valueOf(e.getMessage()), List.of(group.logs()));
+            journal.recordViolation(String.valueOf(e.getMessage()), List.of(group.logs()));
             return false;
         }
     }

@@ -13,9 +13,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 
-/** Asks every node once a millisecond whether it leads, on connections of its own past the proxies, until closed. Thread-safe. */
+/**
+ * Polls {@code /leader-check} on every node once a millisecond, to detect two simultaneous leaders. The connections
+ * bypass the fault-injecting proxies. Thread-safe.
+ */
 final class LeaderWatch implements AutoCloseable {
-    /** Leadership cannot leave a node and come back within this time. */
+    /** Raft leadership cannot move to another node and back within this time. */
     static final long QUICKEST_RETURN_NANOS = 50_000_000;
 
     private static final long INTERVAL_NANOS = 1_000_000;
@@ -23,14 +26,14 @@ final class LeaderWatch implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofPlatform().daemon().name("leader-watch").factory());
-    private List<Claim> claims = new ArrayList<>();
+    private List<LeadershipClaim> claims = new ArrayList<>();
     private volatile boolean running = true;
     private volatile int last;
     private int changes;
     private long total;
 
-    /** A node said that it leads: it did so at some instant between the question and the answer. Immutable. */
-    record Claim(int node, long sentNanos, long receivedNanos) {
+    /** A node's report that it was the leader at some instant between the request and the response. Immutable. */
+    record LeadershipClaim(int node, long sentNanos, long receivedNanos) {
         @Override
         public String toString() {
             return String.format(
@@ -42,7 +45,7 @@ final class LeaderWatch implements AutoCloseable {
         }
     }
 
-    /** Begins to watch. */
+    /** Starts one polling thread for each node of the group. */
     LeaderWatch(NodeGroup group) {
         group.nodes().forEach(node -> threads.execute(() -> watch(node)));
     }
@@ -53,7 +56,7 @@ final class LeaderWatch implements AutoCloseable {
             while (running) {
                 TimedAnswer answer = client.get("/leader-check");
                 if (answer.status() == 200) {
-                    saw(new Claim(node.number(), answer.sentNanos(), answer.endNanos()));
+                    recordClaim(new LeadershipClaim(node.number(), answer.sentNanos(), answer.endNanos()));
                 }
                 next = Math.max(next + INTERVAL_NANOS, System.nanoTime());
                 LockSupport.parkNanos(next - System.nanoTime());
@@ -61,7 +64,7 @@ final class LeaderWatch implements AutoCloseable {
         }
     }
 
-    private synchronized void saw(Claim claim) {
+    private synchronized void recordClaim(LeadershipClaim claim) {
         claims.add(claim);
         total++;
         if (last != claim.node) {
@@ -70,24 +73,24 @@ final class LeaderWatch implements AutoCloseable {
         }
     }
 
-    /** The number of the node that was last seen leading, 0 before the first. */
+    /** Returns the number of the node that was last seen as leader, or 0 if no leader has been seen yet. */
     int last() {
         return last;
     }
 
-    /** How often another node than before was seen leading. */
+    /** Returns how many leader changes have been observed. */
     synchronized int changes() {
         return changes;
     }
 
-    /** How many answers said so. */
+    /** Returns the total number of responses in which a node reported being the leader. */
     synchronized long total() {
         return total;
     }
 
-    /** Proofs of two leaders, since the last call. */
-    List<List<Claim>> takeProofs() {
-        List<Claim> taken;
+    /** Returns the evidence of two simultaneous leaders that was collected since the previous call. */
+    List<List<LeadershipClaim>> takeProofs() {
+        List<LeadershipClaim> taken;
         synchronized (this) {
             taken = claims;
             long keepFrom = System.nanoTime() - 2 * QUICKEST_RETURN_NANOS;
@@ -99,25 +102,26 @@ final class LeaderWatch implements AutoCloseable {
     }
 
     /**
-     * Finds proofs that two nodes led at once: one for each claim that falls between two of another node.
+     * Finds evidence of two simultaneous leaders: a leadership claim that falls between two claims of another node.
      *
-     * <p>Two claims alone prove nothing, not even where they overlap: leadership may have passed from one node to the other in between.
-     * Three do: A leads, then B, then A again, each question sent after the answer before it came. Either A led all the time, and B at
-     * the same time; or leadership went from A to B and back. The latter takes two elections, each with votes and an entry on the disks
-     * of a majority. So where A's first question and A's second answer are closer than {@link #QUICKEST_RETURN_NANOS}, it was not
-     * leadership that went back and forth.
+     * <p>Two claims prove nothing even if they overlap, because leadership may have moved in between. Three claims do:
+     * node A, then node B, then A again, with each request sent after the previous response. Either A and B were leader
+     * at once, or leadership moved from A to B and back. Moving back and forth takes two elections, each with votes and
+     * a log entry on the disks of a majority. That is impossible if A's first request and A's second response are less
+     * than {@link #QUICKEST_RETURN_NANOS} apart.
      *
-     * @param claims each node's in the order of time, and never two questions to one node at once
+     * @param claims the leadership claims; the claims of each node must be chronological and must not overlap
      */
-    static List<List<Claim>> find(List<Claim> claims) {
-        List<List<Claim>> found = new ArrayList<>();
-        for (int node : claims.stream().mapToInt(Claim::node).distinct().toArray()) {
-            List<Claim> own =
+    static List<List<LeadershipClaim>> find(List<LeadershipClaim> claims) {
+        List<List<LeadershipClaim>> found = new ArrayList<>();
+        for (int node :
+                claims.stream().mapToInt(LeadershipClaim::node).distinct().toArray()) {
+            List<LeadershipClaim> own =
                     claims.stream().filter(claim -> claim.node == node).toList();
             int after = 0;
-            for (Claim middle : claims.stream()
+            for (LeadershipClaim middle : claims.stream()
                     .filter(claim -> claim.node != node)
-                    .sorted(Comparator.comparingLong(Claim::receivedNanos))
+                    .sorted(Comparator.comparingLong(LeadershipClaim::receivedNanos))
                     .toList()) {
                 while (after < own.size() && own.get(after).sentNanos <= middle.receivedNanos) {
                     after++;

@@ -12,30 +12,31 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether the calls about one subject can be explained by one register: each call acts at one instant between its start and
- * its end, and checks see what the commands before them left. A command of unknown outcome acts at some instant after its
- * start, however late, or never.
+ * Checks whether the requests about one app or host are linearizable, with the throttling rule as a single register.
+ * Each request must take effect at one instant between its start and its end, and a check must see the latest command.
+ * A command with an unknown outcome takes effect at any time after its start, or never.
  *
- * <p>It goes through the starts and ends in the order of time and keeps every explanation that is still possible: the state, and
- * the calls begun that have not acted. When a call ends, only the explanations in which it has acted remain; when none remains,
- * there is none. The cost grows by a factor of two with each unknown command, so histories are kept short.
+ * <p>The algorithm processes starts and ends chronologically, and keeps every linearization that is still possible: a
+ * rule state and the pending requests. When a request ends, only linearizations in which that request has taken effect
+ * remain. If none remains, the history is not linearizable. Each command with an unknown outcome doubles the cost, so
+ * histories are kept short.
  */
 final class Linearizability {
     private Linearizability() {}
 
-    /** A state, and the calls that are begun and have not acted. */
-    private record Explanation(Action state, Set<Call> waiting) {}
+    /** One possible linearization so far: the rule's state, and the started requests that have not taken effect yet. */
+    private record Linearization(Action state, Set<Call> waiting) {}
 
-    /** A start or an end of a call; starts come first where both are at one instant, which excuses more. */
+    /** The start or end of a request. At equal times starts sort first, so that the requests count as concurrent. */
     private record Event(long nanos, boolean isEnd, Call call) {}
 
     /**
-     * What may be in force after these calls, and for ever if no other call is made; {@link Action#LIFT} is no rule. Empty if the history
-     * has no explanation.
+     * Returns the states that the rule may finally have after the given requests; {@link Action#LIFT} means no rule.
+     * The result is empty if the history is not linearizable.
      *
-     * @param history all calls about one subject, in any order, beginning without a rule
+     * @param history all requests about one app or host that initially had no rule, in any order
      */
-    static Set<Action> possibleEnds(List<Call> history) {
+    static Set<Action> possibleFinalStates(List<Call> history) {
         List<Event> events = new ArrayList<>();
         for (Call call : history) {
             if (call.outcome() != Outcome.NOTHING && call.outcome() != Outcome.NOTHING_LEARNED) {
@@ -46,7 +47,7 @@ final class Linearizability {
             }
         }
         events.sort(Comparator.comparingLong(Event::nanos).thenComparing(Event::isEnd));
-        Set<Explanation> possible = Set.of(new Explanation(Action.LIFT, Set.of()));
+        Set<Linearization> possible = Set.of(new Linearization(Action.LIFT, Set.of()));
         for (Event event : events) {
             possible = event.isEnd
                     ? closure(possible).stream()
@@ -56,24 +57,24 @@ final class Linearizability {
                             .map(explanation -> begin(event.call, explanation))
                             .collect(Collectors.toSet());
         }
-        return closure(possible).stream().map(Explanation::state).collect(Collectors.toSet());
+        return closure(possible).stream().map(Linearization::state).collect(Collectors.toSet());
     }
 
-    private static Explanation begin(Call call, Explanation before) {
-        return new Explanation(
+    private static Linearization begin(Call call, Linearization before) {
+        return new Linearization(
                 before.state,
                 Stream.concat(before.waiting.stream(), Stream.of(call)).collect(Collectors.toUnmodifiableSet()));
     }
 
-    /** All explanations that calls begun by now can lead to, each of them acting or not. */
-    private static Set<Explanation> closure(Set<Explanation> possible) {
-        Set<Explanation> found = new HashSet<>(possible);
-        Deque<Explanation> open = new ArrayDeque<>(possible);
+    /** Returns all linearizations that result when any of the pending requests take effect, in any legal order. */
+    private static Set<Linearization> closure(Set<Linearization> possible) {
+        Set<Linearization> found = new HashSet<>(possible);
+        Deque<Linearization> open = new ArrayDeque<>(possible);
         while (!open.isEmpty()) {
-            Explanation explanation = open.pop();
+            Linearization explanation = open.pop();
             for (Call call : explanation.waiting) {
                 if (isLegal(call, explanation.state)) {
-                    Explanation next = new Explanation(
+                    Linearization next = new Linearization(
                             call.action().isCommand() ? call.action() : explanation.state,
                             explanation.waiting.stream()
                                     .filter(other -> !other.equals(call))

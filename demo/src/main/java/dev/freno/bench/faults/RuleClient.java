@@ -10,8 +10,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client with apps and hosts of its own, one after the other: it throttles, unthrottles and checks each of them a few times,
- * through any node, while a witness checks the same app all the time. It works from the beginning until it is closed.
+ * A client of the fault suite that works through its own apps and hosts, one at a time. The client throttles,
+ * unthrottles and checks each app a few times through random nodes, while a second thread checks the same app
+ * continuously. Runs from construction until closed.
  */
 final class RuleClient implements AutoCloseable {
     private static final int MAX_STEPS = 9;
@@ -21,19 +22,19 @@ final class RuleClient implements AutoCloseable {
     private static final int KEPT_ONE_IN = 10;
 
     private final String name;
-    private final Journal journal;
+    private final CallJournal journal;
     private final Caller caller;
     private final Caller witness;
     private final Thread thread;
     private volatile boolean running = true;
 
     /**
-     * Begins to work.
+     * Starts the client's thread.
      *
-     * @param number of all clients of a run, so that no two of them have subjects in common
-     * @param seed of the run
+     * @param number a number that is unique among the run's clients, so that they share no app or host names
+     * @param seed the random seed of the run
      */
-    RuleClient(int number, long seed, NodeGroup group, LeaderWatch watch, Journal journal) {
+    RuleClient(int number, long seed, NodeGroup group, LeaderWatch watch, CallJournal journal) {
         this.name = "c" + number;
         this.journal = journal;
         this.caller = new Caller(group, watch, new Random(31 * seed + number));
@@ -41,7 +42,7 @@ final class RuleClient implements AutoCloseable {
         this.thread = Thread.startVirtualThread(this::run);
     }
 
-    /** Makes calls through any node, with chance of its own. For one thread. */
+    /** Sends requests to randomly chosen nodes, using its own random generator. Not thread-safe. */
     private static final class Caller {
         private static final Duration LIMIT = Duration.ofSeconds(4);
         private static final int NEW_CONNECTION_ONE_IN = 10;
@@ -58,7 +59,10 @@ final class RuleClient implements AutoCloseable {
             this.random = random;
         }
 
-        /** As often as not through the node that was last seen leading, so that there is progress whoever leads. Rests a little then. */
+        /**
+         * Sends one request and then pauses briefly. At least half of the requests go to the last known leader, so that
+         * the run makes progress whichever node is the leader.
+         */
         Call call(String subject, Action action) {
             int leader = watch.last();
             int node = leader > 0 && random.nextBoolean() ? leader : 1 + random.nextInt(clients.size());
@@ -79,18 +83,20 @@ final class RuleClient implements AutoCloseable {
                 String subject = (isHost ? Action.HOST_PREFIX : "app-") + name + "-" + i;
                 List<Call> calls = new CopyOnWriteArrayList<>();
                 Thread commanding = Thread.startVirtualThread(() -> command(subject, isHost, calls));
-                while (commanding.isAlive() && !isHost) { // no check tells anything of a skipped host
+                // Only apps are checked concurrently, because a check does not reveal whether a host is skipped.
+                while (commanding.isAlive() && !isHost) {
                     boolean steady = witness.random.nextBoolean();
                     record(witness.call(subject, steady ? Action.CHECK_STEADY : Action.CHECK_SHAKY), calls);
                 }
                 commanding.join();
-                journal.judge(subject, calls);
+                journal.verifyHistory(subject, calls);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            // Without clients nothing would be violated any more.
-            journal.violated("client " + name + " ended by itself", List.of(e));
+            // Report a crashed client as a violation, because a run without clients would pass without testing
+            // anything.
+            journal.recordViolation("client " + name + " ended by itself", List.of(e));
         }
     }
 
@@ -98,7 +104,8 @@ final class RuleClient implements AutoCloseable {
         Random random = caller.random;
         int steps = 2 + random.nextInt(MAX_STEPS - 1);
         for (int step = 0; step < steps; step++) {
-            // Each command of unknown outcome doubles the orders that may explain what is seen.
+            // Limit the commands with an unknown outcome, because each one doubles the cost of the linearizability
+            // check.
             if (calls.stream().filter(call -> call.outcome() == Outcome.UNKNOWN).count() >= MAX_UNKNOWN) {
                 break;
             }
@@ -113,7 +120,8 @@ final class RuleClient implements AutoCloseable {
             }
             record(caller.call(subject, action), calls);
         }
-        if (random.nextInt(KEPT_ONE_IN) > 0) { // a node holds 10,000 rules and no more
+        // Remove most rules again, because a node stores at most 10,000 rules.
+        if (random.nextInt(KEPT_ONE_IN) > 0) {
             record(caller.call(subject, Action.LIFT), calls);
         }
     }
@@ -123,7 +131,7 @@ final class RuleClient implements AutoCloseable {
         journal.add(call);
     }
 
-    /** Lets it finish the subject at hand, and waits for that. */
+    /** Stops the client, and waits until the requests for the current app or host are finished. */
     @Override
     public void close() {
         running = false;

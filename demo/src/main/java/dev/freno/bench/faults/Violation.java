@@ -3,7 +3,7 @@ package dev.freno.bench.faults;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A promise that was broken, with what proves it. Immutable. */
+/** A violation of one of freno's guarantees, with the requests or logs that prove the violation. Immutable. */
 record Violation(String what, List<?> proof) {
     Violation {
         proof = List.copyOf(proof);

@@ -1,9 +1,12 @@
 /**
- * The fault suite: a group of real processes is hurt by a seeded plan, while clients command and check and a watch asks who leads.
- * {@link dev.freno.bench.faults.FaultSuite} tells the whole of it.
+ * The fault suite injects seeded faults into a raft group of real freno processes, while clients send commands and
+ * checks, and a monitor polls for the leader. Read {@link dev.freno.bench.faults.FaultSuite} first.
  *
- * <p>What clients saw is judged by pure functions. All times are {@link java.lang.System#nanoTime()} of the one process that made all
- * calls, so they can be compared; the clocks of the nodes play no part.
+ * <p>For example, node 1 acknowledges {@code /throttle-app} with ratio 1 and is then killed. If node 2 later allows a
+ * check of that app although nobody unthrottled the app, the history is not linearizable, and the run fails.
+ *
+ * <p>Pure functions verify the responses. All times are {@link java.lang.System#nanoTime()} of the one process that
+ * sends all requests, so the nodes' clocks do not matter.
  */
 @NullMarked
 package dev.freno.bench.faults;

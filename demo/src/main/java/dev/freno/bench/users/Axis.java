@@ -5,17 +5,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A linear scale with round labels.
+ * A linear chart axis with labels at round values.
  *
- * @param from the value at its begin
- * @param step between two labels
- * @param steps how many of them it has
- * @param length in characters or pixels
+ * @param from the value at the start of the axis
+ * @param step the difference between two adjacent labels
+ * @param steps the number of intervals between labels
+ * @param length the length of the axis in characters or pixels
  */
 record Axis(double from, double step, int steps, int length) {
     private static final int MAX_STEPS = 5;
 
-    /** The shortest one with this value on it, which is above {@code from}. */
+    /** Returns the shortest axis that starts at {@code from} and includes {@code highest}, which must be greater. */
     static Axis upTo(double highest, double from, int length) {
         double magnitude = Math.pow(10, Math.floor(Math.log10((highest - from) / MAX_STEPS)));
         double step = Stream.of(1, 2, 5, 10)
@@ -26,12 +26,12 @@ record Axis(double from, double step, int steps, int length) {
         return new Axis(from, step, (int) Math.ceil((highest - from) / step), length);
     }
 
-    /** How far from the begin a value is. Values beyond an end are at that end. */
+    /** Returns a value's distance from the start of the axis. Values out of range are clamped to the axis. */
     int at(double value) {
         return (int) Math.round(Math.clamp((value - from) / (step * steps), 0, 1) * length);
     }
 
-    /** The values that have a label. */
+    /** Returns the values at which the axis has a label. */
     List<Double> labels() {
         return IntStream.rangeClosed(0, steps)
                 .mapToObj(number -> from + number * step)

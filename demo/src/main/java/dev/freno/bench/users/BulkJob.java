@@ -8,20 +8,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Changes its table part by part, over and over. */
+/** A background job that updates its table chunk by chunk in an endless loop, until the job is stopped. */
 final class BulkJob {
-    private final Primary primary;
-    private final Way.Pause pause;
+    private final BenchPrimary primary;
+    private final Pacing.Pause pause;
     private final AtomicLong rows = new AtomicLong();
     private final FutureTask<Void> work = new FutureTask<>(this::work, null);
     private final Thread thread = Thread.ofPlatform().daemon().name("job").unstarted(work);
 
-    private BulkJob(Primary primary, Way.Pause pause) {
+    private BulkJob(BenchPrimary primary, Pacing.Pause pause) {
         this.primary = primary;
         this.pause = pause;
     }
 
-    static BulkJob start(Primary primary, Way.Pause pause) {
+    static BulkJob start(BenchPrimary primary, Pacing.Pause pause) {
         BulkJob job = new BulkJob(primary, pause);
         job.thread.start();
         return job;
@@ -32,7 +32,7 @@ final class BulkJob {
                 PreparedStatement change =
                         connection.prepareStatement("update bench.old_rows set changes = changes + 1 where part = ?")) {
             Duration lastChunk = Duration.ZERO;
-            for (int part = 0; !Thread.currentThread().isInterrupted(); part = (part + 1) % Primary.PARTS) {
+            for (int part = 0; !Thread.currentThread().isInterrupted(); part = (part + 1) % BenchPrimary.PARTS) {
                 pause.take(lastChunk);
                 long begin = System.nanoTime();
                 change.setInt(1, part);
@@ -40,13 +40,13 @@ final class BulkJob {
                 lastChunk = Duration.ofNanos(System.nanoTime() - begin);
             }
         } catch (InterruptedException e) {
-            // it was stopped during a pause
+            // stop() has interrupted the job during a pause.
         } catch (SQLException e) {
             throw new IllegalStateException("the job failed", e);
         }
     }
 
-    /** Ends it after its present chunk, and returns how many rows it had changed when this was called. */
+    /** Stops the job after its current chunk, and returns the number of rows changed before this call. */
     long stop() throws InterruptedException, ExecutionException {
         long changed = rows.get();
         thread.interrupt();

@@ -12,53 +12,62 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** The users of one primary at work, with a job beside them that is paced in one way after the other. For one thread. */
+/**
+ * Runs an application workload on one primary, together with a bulk job whose pacing differs from run to run. Not
+ * thread-safe.
+ */
 public final class Experiment implements AutoCloseable {
     private static final Duration LAG_INTERVAL = Duration.ofMillis(100);
 
-    private final Primary primary;
-    private final Scene scene;
+    private final BenchPrimary primary;
+    private final LoadScenario scene;
     private final Duration time;
-    private final Users users;
-    private final Busy busy;
+    private final SimulatedUsers users;
+    private final BusySessionMonitor busy;
 
-    /** @param time how long each run takes */
-    public Experiment(Primary primary, Scene scene, Duration time) throws SQLException {
+    /**
+     * Opens the connections of the simulated users, and starts counting busy sessions.
+     *
+     * @param time the duration of each run
+     */
+    public Experiment(BenchPrimary primary, LoadScenario scene, Duration time) throws SQLException {
         this.primary = primary;
         this.scene = scene;
         this.time = time;
-        this.users = new Users(primary);
-        this.busy = new Busy(primary);
+        this.users = new SimulatedUsers(primary);
+        this.busy = new BusySessionMonitor(primary);
     }
 
-    /** How many transactions a second the server can do: the best of some trials. */
+    /** Measures the server's maximum throughput in transactions per second, as the best of several trials. */
     public double capacity(int trials) throws InterruptedException, ExecutionException {
         return users.capacity(trials);
     }
 
-    /** The job waits while more sessions than this are busy, its own among them. */
-    public Way busyAtMost(double sessions) {
-        return new Way(
-                String.format(Locale.ROOT, "busy ≤ %.2f", sessions), Way.Kind.BUSY, _ -> busy.awaitAtMost(sessions));
+    /**
+     * Returns a pacing that pauses the job while more than this many sessions are busy, including the job's session.
+     */
+    public Pacing busyAtMost(double sessions) {
+        return new Pacing(
+                String.format(Locale.ROOT, "busy ≤ %.2f", sessions), Pacing.Kind.BUSY, _ -> busy.awaitAtMost(sessions));
     }
 
     /**
-     * Runs the job once.
+     * Runs the bulk job once with the given pacing, and measures the latency of the users' transactions.
      *
-     * @param rate of the users' transactions, a second
-     * @param seed of the instants at which these begin
+     * @param rate the users' transactions per second
+     * @param seed the random seed for the start times of the users' transactions
      */
-    public Run run(Way way, double rate, long seed)
+    public RunResult run(Pacing pacing, double rate, long seed)
             throws InterruptedException, ExecutionException, SQLException, IOException {
-        primary.settle();
-        if (scene == Scene.SLOW) {
+        primary.cleanUpAfterRun();
+        if (scene == LoadScenario.SLOW) {
             primary.slowReplica();
         }
-        long[] plan = OpenLoad.plan(rate, time, scene == Scene.SURGE, new SplittableRandom(seed));
+        long[] plan = OpenLoad.plan(rate, time, scene == LoadScenario.SURGE, new SplittableRandom(seed));
         FutureTask<Percentiles> load = new FutureTask<>(() -> users.run(plan));
         long begin = System.nanoTime();
         Duration othersBefore = ProcessUsage.cpuOfOthers();
-        BulkJob job = way.kind() == Way.Kind.NO_JOB ? null : BulkJob.start(primary, way.pause());
+        BulkJob job = pacing.kind() == Pacing.Kind.NO_JOB ? null : BulkJob.start(primary, pacing.pause());
         Thread.ofPlatform().daemon().name("users").start(load);
         double lag = 0;
         List<Double> sessions = new ArrayList<>();
@@ -72,7 +81,7 @@ public final class Experiment implements AutoCloseable {
                 Math.max(0, ProcessUsage.cpuOfOthers().minus(othersBefore).toNanos() / nanos);
         double rows = job == null ? 0 : job.stop() * 1e9 / nanos;
         Percentiles latencies = load.get();
-        return new Run(
+        return new RunResult(
                 rows,
                 latencies.at(0.5),
                 latencies.at(0.95),

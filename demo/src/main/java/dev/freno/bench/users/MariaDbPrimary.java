@@ -1,6 +1,6 @@
 package dev.freno.bench.users;
 
-import dev.freno.bench.Stores;
+import dev.freno.bench.StoresJson;
 import dev.freno.lab.Heartbeat;
 import dev.freno.lab.LabCluster;
 import dev.freno.lab.LabConfig;
@@ -10,8 +10,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 
-/** One of MariaDB. Its log is large enough that no dirty page has to be written soon, and no commit waits for the disk. */
-public final class MariaDbPrimary extends Primary {
+/**
+ * A MariaDB primary for the latency benchmark. The redo log is large enough to postpone flushing dirty pages, and
+ * commits do not wait for the disk.
+ */
+public final class MariaDbPrimary extends BenchPrimary {
     private static final double SLOW = 0.2;
     private static final Duration HEARTBEAT = Duration.ofMillis(50);
 
@@ -22,7 +25,7 @@ public final class MariaDbPrimary extends Primary {
         this.lab = lab;
     }
 
-    public static MariaDbPrimary start(Scene scene) {
+    public static MariaDbPrimary start(LoadScenario scene) {
         LabCluster lab = LabCluster.start(LabConfig.of(scene.replicas())
                 .with("innodb-buffer-pool-size", "512M")
                 .with("innodb-log-file-size", "2G")
@@ -43,21 +46,21 @@ public final class MariaDbPrimary extends Primary {
         return "";
     }
 
-    /** By default freno watches replicas. Where there is none, it gets the example of its manual for a primary. */
+    /** Configures a store that measures replication lag or, if there is no replica, {@code Threads_running}. */
     @Override
     public String stores() {
         return lab.replicas().isEmpty()
-                ? Stores.alone(
+                ? StoresJson.alone(
                         "MySQL",
                         lab.probeUser(),
                         "\"MetricQuery\": \"threads-running\", \"ThrottleThreshold\": 40, ",
                         lab.servers())
-                : Stores.lab(lab.probeUser(), 1, lab.servers());
+                : StoresJson.lab(lab.probeUser(), 1, lab.servers());
     }
 
     @Override
     public String store() {
-        return "mysql/" + Stores.NAME;
+        return "mysql/" + StoresJson.NAME;
     }
 
     @Override
@@ -88,7 +91,7 @@ public final class MariaDbPrimary extends Primary {
     }
 
     @Override
-    void settle() {
+    void cleanUpAfterRun() {
         for (int replica = 0; replica < lab.replicas().size(); replica++) {
             lab.heal(replica);
         }

@@ -10,8 +10,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.DoubleStream;
 
 /**
- * Transactions that begin by the clock, whether or not those before them have ended. Latency counts from the planned begin, so all transactions that
- * should have begun during a stall feel it. Sessions share the transactions: each takes the next one as soon as it is free.
+ * An open-loop load generator: transactions start on a fixed schedule, whether or not earlier transactions have ended.
+ * Latency is measured from the scheduled start, so a stall affects every transaction that was due during the stall.
+ * Each session takes the next transaction as soon as the session is free.
  *
  * <p>Thread-safe.
  */
@@ -22,12 +23,12 @@ final class OpenLoad {
     private final Clock clock;
     private final long beginNanos;
 
-    /** One transaction, from begin to commit. */
+    /** Executes one database transaction, from BEGIN to COMMIT. */
     interface Transaction {
         void run() throws SQLException;
     }
 
-    /** The time, and a way to wait for it. */
+    /** A source of nanosecond time that can also sleep until a given time. Tests substitute a fake clock. */
     interface Clock {
         Clock SYSTEM = new Clock() {
             @Override
@@ -49,9 +50,9 @@ final class OpenLoad {
     }
 
     /**
-     * Begins now.
+     * Creates a load whose schedule starts now.
      *
-     * @param plannedNanos when each transaction is to begin, counted from now, in ascending order
+     * @param plannedNanos the start time of each transaction, relative to now, in ascending order
      */
     OpenLoad(long[] plannedNanos, Clock clock) {
         this.plannedNanos = plannedNanos;
@@ -61,10 +62,10 @@ final class OpenLoad {
     }
 
     /**
-     * Users who come independently of each other, so that the time between two of them is exponentially distributed.
+     * Generates the start times of transactions from independent users, as a Poisson process.
      *
-     * @param rate transactions a second
-     * @param surge whether there are twice as many in the middle two thirds of the time
+     * @param rate the average number of transactions per second
+     * @param surge true to double the rate during the middle two thirds of the time
      */
     static long[] plan(double rate, Duration time, boolean surge, RandomGenerator random) {
         long[] planned = new long[16];
@@ -84,7 +85,7 @@ final class OpenLoad {
         }
     }
 
-    /** Does transactions on one session until all have begun. */
+    /** Executes scheduled transactions on one session, until no transaction is left to start. */
     void work(Transaction transaction) throws SQLException {
         for (int i = next.getAndIncrement(); i < plannedNanos.length; i = next.getAndIncrement()) {
             long planned = beginNanos + plannedNanos[i];
@@ -94,7 +95,7 @@ final class OpenLoad {
         }
     }
 
-    /** The latencies in milliseconds, once all sessions have returned. */
+    /** Returns the transactions' latencies in milliseconds. Call this only after all sessions have finished. */
     Percentiles latencies() {
         return new Percentiles(DoubleStream.of(latencyMillis).boxed().toList());
     }

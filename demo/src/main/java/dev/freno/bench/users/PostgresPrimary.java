@@ -1,6 +1,6 @@
 package dev.freno.bench.users;
 
-import dev.freno.bench.Stores;
+import dev.freno.bench.StoresJson;
 import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
 import dev.freno.lab.PostgresServer;
@@ -8,8 +8,11 @@ import dev.freno.lab.PostgresWatch;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** One of PostgreSQL. No checkpoint and no autovacuum comes while something is measured, and no commit waits for the disk. */
-public final class PostgresPrimary extends Primary {
+/**
+ * A PostgreSQL primary for the latency benchmark. No checkpoint or autovacuum runs during a measurement, and commits do
+ * not wait for the disk.
+ */
+public final class PostgresPrimary extends BenchPrimary {
     private static final double SLOW = 0.05;
 
     private final PostgresCluster lab;
@@ -21,14 +24,16 @@ public final class PostgresPrimary extends Primary {
         this.watch = new PostgresWatch(lab);
     }
 
-    public static PostgresPrimary start(Scene scene) throws SQLException {
+    public static PostgresPrimary start(LoadScenario scene) throws SQLException {
         PostgresPrimary primary = new PostgresPrimary(PostgresCluster.start(LabConfig.of(scene.replicas())
                 .with("shared_buffers", "256MB")
                 .with("synchronous_commit", "off")
-                .with("wal_writer_delay", "10ms") // or else standbys would get commits late, which is lag
+                // With a longer delay, asynchronous commits would reach the standby late, and appear as lag.
+                .with("wal_writer_delay", "10ms")
                 .with("max_wal_size", "8GB")
                 .with("checkpoint_timeout", "1h")
-                .with("full_page_writes", "off") // they come after a checkpoint, and so at the beginning of each run
+                // Full-page writes follow each checkpoint, and so would slow down the start of each run.
+                .with("full_page_writes", "off")
                 .with("autovacuum", "off")));
         primary.fill(scene);
         return primary;
@@ -39,7 +44,10 @@ public final class PostgresPrimary extends Primary {
         return "generate_series(0, " + (count - 1) + ") n";
     }
 
-    /** With room for a second version of each row: or else they would wander, and the users' queries would get slower with each run. */
+    /**
+     * Leaves room in each page for a second version of every row. Otherwise updated rows would move to other pages, and
+     * the users' queries would get slower with each run.
+     */
     @Override
     String storage() {
         return " with (fillfactor = 45)";
@@ -47,12 +55,12 @@ public final class PostgresPrimary extends Primary {
 
     @Override
     public String stores() {
-        return Stores.alone("PostgreSQL", lab.probeUser(), "", lab.servers());
+        return StoresJson.alone("PostgreSQL", lab.probeUser(), "", lab.servers());
     }
 
     @Override
     public String store() {
-        return "postgresql/" + Stores.NAME;
+        return "postgresql/" + StoresJson.NAME;
     }
 
     @Override
@@ -75,7 +83,7 @@ public final class PostgresPrimary extends Primary {
     }
 
     @Override
-    void settle() {
+    void cleanUpAfterRun() {
         lab.replicas().forEach(PostgresServer::thaw);
         lab.primary().execute("vacuum analyze bench.accounts, bench.old_rows");
         lab.checkpoint();

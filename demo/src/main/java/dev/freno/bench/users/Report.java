@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** What came of one scene, for a terminal: a table and the picture. */
+/** Formats the results of one benchmark scenario for a terminal, as a table and a text chart. */
 public final class Report {
     private final Results results;
 
@@ -20,30 +20,30 @@ public final class Report {
                 String.format(
                         Locale.ROOT,
                         "Without a job, users waited %.1f ms (p50), %.1f ms (p95) and %.1f ms (p99). With it, so many times as long:",
-                        results.of(Way.NO_JOB, Run::p50).median(),
-                        results.of(Way.NO_JOB, Run::p95).median(),
-                        results.of(Way.NO_JOB, Run::p99).median()),
+                        results.of(Pacing.NO_JOB, RunResult::p50).median(),
+                        results.of(Pacing.NO_JOB, RunResult::p95).median(),
+                        results.of(Pacing.NO_JOB, RunResult::p99).median()),
                 "",
                 "| | between chunks | rows/s | p50 | p95 | p99 | busy sessions | replica behind |",
                 "|---|---|---|---|---|---|---|---|"));
-        List<Way> jobs = results.jobs();
+        List<Pacing> jobs = results.jobs();
         for (int i = 0; i < jobs.size(); i++) {
-            Way way = jobs.get(i);
+            Pacing pacing = jobs.get(i);
             lines.add(String.format(
                     Locale.ROOT,
                     "| %s | %s | %s | %s | %s | %s | %.1f | %.1f s |",
                     TextChart.mark(i),
-                    way.name(),
-                    spread("%,.0f", results.of(way, Run::rows)),
-                    ratio(way, Run::p50),
-                    ratio(way, Run::p95),
-                    ratio(way, Run::p99),
-                    results.of(way, Run::busy).median(),
-                    results.of(way, Run::lag).median()));
+                    pacing.name(),
+                    formatQuartiles("%,.0f", results.of(pacing, RunResult::rows)),
+                    ratio(pacing, RunResult::p50),
+                    ratio(pacing, RunResult::p95),
+                    ratio(pacing, RunResult::p99),
+                    results.of(pacing, RunResult::busy).median(),
+                    results.of(pacing, RunResult::lag).median()));
         }
         lines.add("");
         lines.add("Medians, and in parentheses the middle half of the rounds. Meanwhile, other programs used "
-                + spread("%.1f", results.others()) + " processors.");
+                + formatQuartiles("%.1f", results.others()) + " processors.");
         lines.add("Rows a second across, users' p95 up:");
         lines.add("");
         lines.addAll(TextChart.lines(results.points()));
@@ -53,12 +53,12 @@ public final class Report {
         return lines;
     }
 
-    private String ratio(Way way, ToDoubleFunction<Run> latency) {
-        return spread("%.2f", results.ratios(way, latency));
+    private String ratio(Pacing pacing, ToDoubleFunction<RunResult> latency) {
+        return formatQuartiles("%.2f", results.ratios(pacing, latency));
     }
 
-    /** The median and the middle half. */
-    static String spread(String format, Percentiles values) {
+    /** Formats a sample as its median, followed by the interquartile range in parentheses. */
+    static String formatQuartiles(String format, Percentiles values) {
         return String.format(
                 Locale.ROOT,
                 format + " (" + format + "–" + format + ")",

@@ -7,62 +7,69 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** What came of all ways in one scene, round by round. Latencies are ratios to those of the same round without a job. For one thread. */
+/**
+ * The results of every pacing in one scenario, by round. Latencies are reported as ratios to the same round's run
+ * without a bulk job. Not thread-safe.
+ */
 public final class Results {
-    private final Map<Way, List<Run>> runs = new LinkedHashMap<>();
+    private final Map<Pacing, List<RunResult>> runs = new LinkedHashMap<>();
 
-    /** @param ways in the order in which people see them; {@link Way#NO_JOB} is among them */
-    public Results(List<Way> ways) {
-        ways.forEach(way -> runs.put(way, new ArrayList<>()));
+    /**
+     * Creates an empty collection of results.
+     *
+     * @param pacings the pacings in display order, including {@link Pacing#NO_JOB}
+     */
+    public Results(List<Pacing> pacings) {
+        pacings.forEach(pacing -> runs.put(pacing, new ArrayList<>()));
     }
 
-    /** Adds the run of the next round. */
-    public void add(Way way, Run run) {
-        runs(way).add(run);
+    /** Adds a pacing's result for the next round. */
+    public void add(Pacing pacing, RunResult run) {
+        runs(pacing).add(run);
     }
 
-    /** Those of one way, by round. */
-    List<Run> runs(Way way) {
-        return runs.getOrDefault(way, List.of());
+    /** Returns the results of one pacing, ordered by round. */
+    List<RunResult> runs(Pacing pacing) {
+        return runs.getOrDefault(pacing, List.of());
     }
 
-    /** All ways in which there is a job. */
-    List<Way> jobs() {
+    /** Returns all pacings except the baseline that runs no bulk job. */
+    List<Pacing> jobs() {
         return runs.keySet().stream()
-                .filter(way -> way.kind() != Way.Kind.NO_JOB)
+                .filter(pacing -> pacing.kind() != Pacing.Kind.NO_JOB)
                 .toList();
     }
 
-    Percentiles of(Way way, ToDoubleFunction<Run> figure) {
-        return Percentiles.of(runs(way), figure);
+    Percentiles of(Pacing pacing, ToDoubleFunction<RunResult> figure) {
+        return Percentiles.of(runs(pacing), figure);
     }
 
-    /** How many processors other programs used, in each run. */
+    /** Returns how many processors were used by unrelated programs, with one value per run. */
     Percentiles others() {
-        return Percentiles.of(runs.values().stream().flatMap(List::stream).toList(), Run::others);
+        return Percentiles.of(runs.values().stream().flatMap(List::stream).toList(), RunResult::others);
     }
 
-    /** How many times as long as without a job it took, in each round. */
-    Percentiles ratios(Way way, ToDoubleFunction<Run> latency) {
+    /** Returns, for each round, the users' latency under this pacing divided by their latency without a bulk job. */
+    Percentiles ratios(Pacing pacing, ToDoubleFunction<RunResult> latency) {
         List<Double> ratios = new ArrayList<>();
-        for (int round = 0; round < runs(way).size(); round++) {
-            ratios.add(ratio(way, round, latency));
+        for (int round = 0; round < runs(pacing).size(); round++) {
+            ratios.add(ratio(pacing, round, latency));
         }
         return new Percentiles(ratios);
     }
 
-    double ratio(Way way, int round, ToDoubleFunction<Run> latency) {
-        return latency.applyAsDouble(runs(way).get(round))
-                / latency.applyAsDouble(runs(Way.NO_JOB).get(round));
+    double ratio(Pacing pacing, int round, ToDoubleFunction<RunResult> latency) {
+        return latency.applyAsDouble(runs(pacing).get(round))
+                / latency.applyAsDouble(runs(Pacing.NO_JOB).get(round));
     }
 
-    /** A point for each way in which there is a job. */
-    List<Point> points() {
+    /** Returns a chart point for each pacing, except for the baseline that runs no bulk job. */
+    List<ChartPoint> points() {
         return jobs().stream()
-                .map(way -> {
-                    Percentiles latencies = ratios(way, Run::p95);
-                    double rows = of(way, Run::rows).median();
-                    return new Point(way, rows, latencies.median(), latencies.at(0.25), latencies.at(0.75));
+                .map(pacing -> {
+                    Percentiles latencies = ratios(pacing, RunResult::p95);
+                    double rows = of(pacing, RunResult::rows).median();
+                    return new ChartPoint(pacing, rows, latencies.median(), latencies.at(0.25), latencies.at(0.75));
                 })
                 .toList();
     }

@@ -5,21 +5,22 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** The picture in a terminal: rows a second across, the users' latency up, and a letter for each way. */
+/** Draws a scatter plot for a terminal: the job's rows per second against the users' latency, one letter per pacing. */
 final class TextChart {
     private static final int COLUMNS = 66;
     private static final int LINES = 14;
 
     private TextChart() {}
 
-    /** The mark of the way with this number in the list. */
+    /** Returns the letter that marks the pacing with this index in the chart and in the table. */
     static char mark(int index) {
         return (char) ('a' + index);
     }
 
-    static List<String> lines(List<Point> points) {
-        Axis across = Axis.upTo(points.stream().mapToDouble(Point::rows).max().orElseThrow(), 0, COLUMNS - 1);
-        Axis up = Axis.upTo(points.stream().mapToDouble(Point::latency).reduce(1.1, Math::max), 1, LINES - 1);
+    static List<String> lines(List<ChartPoint> points) {
+        Axis across =
+                Axis.upTo(points.stream().mapToDouble(ChartPoint::rows).max().orElseThrow(), 0, COLUMNS - 1);
+        Axis up = Axis.upTo(points.stream().mapToDouble(ChartPoint::latency).reduce(1.1, Math::max), 1, LINES - 1);
         char[][] cells = new char[LINES][COLUMNS];
         for (char[] line : cells) {
             Arrays.fill(line, ' ');
@@ -27,7 +28,8 @@ final class TextChart {
         for (int i = 0; i < points.size(); i++) {
             char[] line = cells[up.at(points.get(i).latency())];
             int column = across.at(points.get(i).rows());
-            while (line[column] != ' ') { // two ways came to the same
+            // If another point already occupies this cell, use the next free column.
+            while (line[column] != ' ') {
                 column = (column + 1) % COLUMNS;
             }
             line[column] = mark(i);

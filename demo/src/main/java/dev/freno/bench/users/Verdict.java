@@ -8,9 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whether a fixed sleep would be better than {@code busy} in both directions. Only some sleeps are tried, so those between them are estimated: the
- * latency changes evenly with the rows from one to the next, and from the longest to no job at all. If a way is above that line, some sleep gives more
- * rows and a lower latency.
+ * Decides whether a fixed sleep beats throttling by busy sessions in both job throughput and user latency. Only a few
+ * sleep lengths are measured, so latency is interpolated linearly between them, and from the longest sleep to the
+ * baseline without a job. If a pacing lies above that line, some fixed sleep gives more rows and a lower latency.
  */
 public final class Verdict {
     private final Results results;
@@ -21,12 +21,14 @@ public final class Verdict {
         this.results = results;
     }
 
-    /** The users' latency as a ratio to that beside a fixed sleep with as many rows, in each round. */
-    Percentiles besideSleeps(Way way) {
+    /**
+     * Returns, for each round, the users' latency divided by the latency under a fixed sleep of equal job throughput.
+     */
+    Percentiles latencyRelativeToFixedSleep(Pacing pacing) {
         List<Double> ratios = new ArrayList<>();
-        for (int round = 0; round < results.runs(way).size(); round++) {
-            double rows = results.runs(way).get(round).rows();
-            ratios.add(results.ratio(way, round, Run::p95) / latencyOfSleep(rows, round));
+        for (int round = 0; round < results.runs(pacing).size(); round++) {
+            double rows = results.runs(pacing).get(round).rows();
+            ratios.add(results.ratio(pacing, round, RunResult::p95) / latencyOfSleep(rows, round));
         }
         return new Percentiles(ratios);
     }
@@ -35,9 +37,10 @@ public final class Verdict {
         List<Sleep> sleeps = Stream.concat(
                         Stream.of(new Sleep(0, 1)),
                         results.jobs().stream()
-                                .filter(way -> way.kind() == Way.Kind.FIXED_SLEEP)
-                                .map(way -> new Sleep(
-                                        results.runs(way).get(round).rows(), results.ratio(way, round, Run::p95))))
+                                .filter(pacing -> pacing.kind() == Pacing.Kind.FIXED_SLEEP)
+                                .map(pacing -> new Sleep(
+                                        results.runs(pacing).get(round).rows(),
+                                        results.ratio(pacing, round, RunResult::p95))))
                 .sorted(Comparator.comparingDouble(Sleep::rows))
                 .toList();
         int next = 1;
@@ -50,28 +53,31 @@ public final class Verdict {
         return slower.latency + share * (faster.latency - slower.latency);
     }
 
-    /** A line for each threshold of {@code busy}. */
+    /** Returns one report line for each threshold of busy sessions, which compares the threshold with fixed sleeps. */
     List<String> lines() {
         return thresholds()
-                .map(way -> way + ": " + Report.spread("%.2f", besideSleeps(way)) + ", so " + answer(way))
+                .map(pacing -> pacing + ": " + Report.formatQuartiles("%.2f", latencyRelativeToFixedSleep(pacing))
+                        + ", so " + answer(pacing))
                 .toList();
     }
 
-    /** The criterion for the metric, and whether it is met. */
+    /** Returns a text that states when a metric of busy sessions would be useful, and whether the results show that. */
     public String criterion() {
         return """
                 A metric `busy` is worth having only if no fixed sleep is better in both directions, rows a second and
                 users' latency, when the users' load changes. Here,
                 """
-                + thresholds().map(way -> "  for " + way + ", " + answer(way)).collect(Collectors.joining("\n"));
+                + thresholds()
+                        .map(pacing -> "  for " + pacing + ", " + answer(pacing))
+                        .collect(Collectors.joining("\n"));
     }
 
-    private Stream<Way> thresholds() {
-        return results.jobs().stream().filter(way -> way.kind() == Way.Kind.BUSY);
+    private Stream<Pacing> thresholds() {
+        return results.jobs().stream().filter(pacing -> pacing.kind() == Pacing.Kind.BUSY);
     }
 
-    private String answer(Way way) {
-        Percentiles ratios = besideSleeps(way);
+    private String answer(Pacing pacing) {
+        Percentiles ratios = latencyRelativeToFixedSleep(pacing);
         if (ratios.at(0.25) < 1 && ratios.at(0.75) > 1) {
             return "the rounds do not agree";
         }

@@ -1,6 +1,10 @@
 /**
- * What the users of a primary feel while a bulk job runs beside them. {@link dev.freno.bench.users.Experiment} puts load on a real server,
- * {@link dev.freno.bench.users.Way} is a way to pace the job, and the rest turns what was measured into a table, a picture and a verdict.
+ * Measures how a bulk job affects the latency of an application on the same primary.
+ * {@link dev.freno.bench.users.Experiment} generates the load, {@link dev.freno.bench.users.Pacing} paces the job, and
+ * the other classes produce tables and charts.
+ *
+ * <p>For example, if the application's p95 is 2 ms without a job, and 6 ms beside a job that sleeps 20 ms between
+ * chunks, the chart shows that pacing at a latency ratio of 3, above the job's rows per second.
  */
 @NullMarked
 package dev.freno.bench.users;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.bench.TimedAnswer;
 import dev.freno.bench.faults.Call.Outcome;
-import dev.freno.bench.faults.Injector.BadPeriod;
+import dev.freno.bench.faults.FaultInjector.StallPeriod;
 import org.junit.jupiter.api.Test;
 
 class CallTest {
@@ -50,7 +50,7 @@ class CallTest {
     @Test
     void badPeriod_forbidsAllowedChecksFromTheThresholdOnUntilItIsHealed() {
         long threshold = FaultSuite.THRESHOLD.toNanos();
-        BadPeriod period = new BadPeriod(100, threshold + 200);
+        StallPeriod period = new StallPeriod(100, threshold + 200);
         assertThat(period.forbids(shaky(threshold + 101, Outcome.ALLOWED))).isTrue();
         assertThat(period.forbids(shaky(threshold + 101, Outcome.HELD_BY_STORE)))
                 .isFalse();

@@ -25,11 +25,11 @@ class FaultsIT {
 
     @Test
     void group_whenHurtAgainAndAgain_keepsItsPromises() throws Exception {
-        List<List<String>> nodes = Collections.nCopies(3, BuiltFreno.serving());
+        List<List<String>> nodes = Collections.nCopies(3, BuiltFreno.serveCommand());
         try (FaultSuite suite = new FaultSuite(SharedLab.reset(), nodes, SEED, directory, System.out)) {
             var _ = suite.run(TIME);
             assertThat(suite.journal.violations()).isEmpty();
-            assertThat(suite.journal.troubles()).isEmpty();
+            assertThat(suite.journal.suiteErrors()).isEmpty();
             assertThat(suite.journal.acknowledged()).isPositive();
         }
     }

@@ -21,10 +21,10 @@ class JournalTest {
     @Test
     void judge_whenAnAcknowledgedRuleIsNotSeen_keepsTheViolationWithItsCalls() throws IOException {
         Path file = directory.resolve("calls.log");
-        try (Journal journal = new Journal(file)) {
+        try (CallJournal journal = new CallJournal(file)) {
             List<Call> history = List.of(THROTTLE, ALLOWED);
             history.forEach(journal::add);
-            journal.judge("app", history);
+            journal.verifyHistory("app", history);
             assertThat(journal.violations())
                     .singleElement()
                     .satisfies(violation -> assertThat(violation.proof()).isEqualTo(history));
@@ -35,9 +35,9 @@ class JournalTest {
 
     @Test
     void judge_whenARuleStays_remembersWhatMayBeInForce() throws IOException {
-        try (Journal journal = new Journal(directory.resolve("calls.log"))) {
-            journal.judge("app", List.of(THROTTLE));
-            journal.judge("gone", List.of());
+        try (CallJournal journal = new CallJournal(directory.resolve("calls.log"))) {
+            journal.verifyHistory("app", List.of(THROTTLE));
+            journal.verifyHistory("gone", List.of());
             assertThat(journal.possibleRules()).containsOnlyKeys("app");
             assertThat(journal.possibleRules().get("app")).isEqualTo(Set.of(Action.DENY));
         }
@@ -46,18 +46,18 @@ class JournalTest {
     @Test
     void journal_whenItGoesOnForHours_staysBounded() throws IOException {
         Path file = directory.resolve("calls.log");
-        try (Journal journal = new Journal(file)) {
+        try (CallJournal journal = new CallJournal(file)) {
             for (int i = 0; i < 2_000; i++) {
                 journal.add(THROTTLE);
-                journal.violated("broken", List.of());
+                journal.recordViolation("broken", List.of());
             }
-            assertThat(journal.violations()).hasSize(Journal.MAX_KEPT);
+            assertThat(journal.violations()).hasSize(CallJournal.MAX_KEPT);
             assertThat(journal.counts()).containsEntry("violations", 2_000L);
 
             for (int i = 0; !journal.isFull(); i++) {
-                journal.judge("app-" + i, List.of(THROTTLE));
+                journal.verifyHistory("app-" + i, List.of(THROTTLE));
             }
-            assertThat(journal.possibleRules()).hasSize(Journal.MAX_RULES + 1);
+            assertThat(journal.possibleRules()).hasSize(CallJournal.MAX_RULES + 1);
             journal.forgetRules();
             assertThat(journal.isFull()).isFalse();
         }
@@ -68,16 +68,16 @@ class JournalTest {
 
     @Test
     void attempt_whenAToolFailsAgainAndAgain_keepsTheFirstAndCountsTheOthers() throws IOException {
-        try (Journal journal = new Journal(directory.resolve("calls.log"))) {
+        try (CallJournal journal = new CallJournal(directory.resolve("calls.log"))) {
             journal.attempt("do what works", () -> {});
-            for (int i = 0; i < 2 * Journal.MAX_KEPT; i++) {
+            for (int i = 0; i < 2 * CallJournal.MAX_KEPT; i++) {
                 journal.attempt("heal the store", () -> {
                     throw new AssertionError("not within 10 s");
                 });
             }
-            assertThat(journal.counts()).containsEntry("troubles of the suite itself", 2L * Journal.MAX_KEPT);
-            assertThat(journal.troubles())
-                    .hasSize(Journal.MAX_KEPT)
+            assertThat(journal.counts()).containsEntry("troubles of the suite itself", 2L * CallJournal.MAX_KEPT);
+            assertThat(journal.suiteErrors())
+                    .hasSize(CallJournal.MAX_KEPT)
                     .allMatch(trouble -> trouble.contains("could not heal the store") && trouble.contains("10 s"));
             assertThat(journal.violations()).isEmpty();
         }

@@ -2,17 +2,17 @@ package dev.freno.bench.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.bench.faults.LeaderWatch.Claim;
+import dev.freno.bench.faults.LeaderWatch.LeadershipClaim;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LeaderWatchTest {
-    private static Claim answer(int node, double sentMillis, double receivedMillis) {
-        return new Claim(node, Math.round(sentMillis * 1e6), Math.round(receivedMillis * 1e6));
+    private static LeadershipClaim answer(int node, double sentMillis, double receivedMillis) {
+        return new LeadershipClaim(node, Math.round(sentMillis * 1e6), Math.round(receivedMillis * 1e6));
     }
 
-    private static List<List<Claim>> found(Claim... answers) {
+    private static List<List<LeadershipClaim>> found(LeadershipClaim... answers) {
         return LeaderWatch.find(List.of(answers));
     }
 
@@ -24,16 +24,17 @@ class LeaderWatchTest {
 
     @Test
     void answer_betweenTwoOfAnotherNode_isFoundWithAllThree() {
-        Claim first = answer(1, 0, 1);
-        Claim middle = answer(2, 1.2, 1.4);
-        Claim second = answer(1, 2, 3);
+        LeadershipClaim first = answer(1, 0, 1);
+        LeadershipClaim middle = answer(2, 1.2, 1.4);
+        LeadershipClaim second = answer(1, 2, 3);
         assertThat(found(first, middle, second)).containsExactly(List.of(first, middle, second));
     }
 
     @Test
     void singleAnswer_ofAWokenLeader_isFound() {
-        Stream<Claim> ofNew = Stream.iterate(0, i -> i + 1).limit(100).map(i -> answer(2, i, i + 0.5));
-        List<Claim> all = Stream.concat(Stream.of(answer(1, 50.5, 50.9)), ofNew).toList();
+        Stream<LeadershipClaim> ofNew = Stream.iterate(0, i -> i + 1).limit(100).map(i -> answer(2, i, i + 0.5));
+        List<LeadershipClaim> all =
+                Stream.concat(Stream.of(answer(1, 50.5, 50.9)), ofNew).toList();
         assertThat(LeaderWatch.find(all)).isNotEmpty();
     }
 

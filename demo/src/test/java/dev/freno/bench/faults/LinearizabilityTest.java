@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class LinearizabilityTest {
     private static Set<Action> ends(Call... calls) {
-        return Linearizability.possibleEnds(List.of(calls));
+        return Linearizability.possibleFinalStates(List.of(calls));
     }
 
     @Test

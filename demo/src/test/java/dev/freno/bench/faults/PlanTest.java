@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PlanTest {
-    private static List<Plan.Round> plans(long seed, int count) {
-        return Stream.generate(new Plan(seed)::next).limit(count).toList();
+    private static List<FaultPlan.Round> plans(long seed, int count) {
+        return Stream.generate(new FaultPlan(seed)::next).limit(count).toList();
     }
 
     @Test
@@ -18,13 +18,13 @@ class PlanTest {
 
     @Test
     void plans_ofAnySeed_haveEveryKindBeforeOneComesAgain() {
-        int kinds = Plan.Kind.values().length;
-        List<Plan.Kind> first = plans(7, kinds).stream()
+        int kinds = FaultPlan.Kind.values().length;
+        List<FaultPlan.Kind> first = plans(7, kinds).stream()
                 .flatMap(plan -> plan.faults().stream())
-                .map(Plan.Fault::kind)
+                .map(FaultPlan.Fault::kind)
                 .limit(kinds)
                 .toList();
-        assertThat(first).containsExactlyInAnyOrder(Plan.Kind.values());
+        assertThat(first).containsExactlyInAnyOrder(FaultPlan.Kind.values());
     }
 
     @Test

@@ -13,22 +13,22 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
 class PictureTest {
-    private static Results results(Way... ways) {
-        Results results = new Results(List.of(ways));
-        for (int i = 0; i < ways.length; i++) {
-            results.add(ways[i], new Run(10_000 * i, 1, 1 + i, 9, 1, 0, 0));
+    private static Results results(Pacing... pacings) {
+        Results results = new Results(List.of(pacings));
+        for (int i = 0; i < pacings.length; i++) {
+            results.add(pacings[i], new RunResult(10_000 * i, 1, 1 + i, 9, 1, 0, 0));
         }
         return results;
     }
 
     @Test
     void of_twoScenes_isAnSvgWithAllTheirWays() throws Exception {
-        Way busy = new Way("busy < 1 & more", Way.Kind.BUSY, _ -> {});
+        Pacing busy = new Pacing("busy < 1 & more", Pacing.Kind.BUSY, _ -> {});
         String svg = Picture.of(
                 "MariaDB",
                 Map.of(
-                        Scene.CALM, results(Way.NO_JOB, Way.sleeping(20), Way.sleeping(0)),
-                        Scene.SURGE, results(Way.NO_JOB, busy)));
+                        LoadScenario.CALM, results(Pacing.NO_JOB, Pacing.sleeping(20), Pacing.sleeping(0)),
+                        LoadScenario.SURGE, results(Pacing.NO_JOB, busy)));
         Document document =
                 DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(svg)));
         assertThat(document.getDocumentElement().getTagName()).isEqualTo("svg");
@@ -36,8 +36,8 @@ class PictureTest {
         assertThat(IntStream.range(0, texts.getLength())
                         .mapToObj(i -> texts.item(i).getTextContent()))
                 .contains(
-                        "MariaDB, " + Scene.CALM.title(),
-                        "MariaDB, " + Scene.SURGE.title(),
+                        "MariaDB, " + LoadScenario.CALM.title(),
+                        "MariaDB, " + LoadScenario.SURGE.title(),
                         "no pause",
                         "sleep 20 ms",
                         "busy < 1 & more",

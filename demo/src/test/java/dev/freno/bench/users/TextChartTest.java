@@ -6,8 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TextChartTest {
-    private static Point point(double rows, double latency) {
-        return new Point(Way.sleeping(1), rows, latency, latency, latency);
+    private static ChartPoint point(double rows, double latency) {
+        return new ChartPoint(Pacing.sleeping(1), rows, latency, latency, latency);
     }
 
     @Test

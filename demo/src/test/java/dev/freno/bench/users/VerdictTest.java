@@ -8,15 +8,15 @@ import org.junit.jupiter.api.Test;
 
 class VerdictTest {
     private static final Offset<Double> TINY = Offset.offset(1e-9);
-    private static final Way NONE = Way.sleeping(0);
-    private static final Way SLEEP = Way.sleeping(20);
-    private static final Way BUSY = new Way("busy ≤ 1", Way.Kind.BUSY, _ -> {});
+    private static final Pacing NONE = Pacing.sleeping(0);
+    private static final Pacing SLEEP = Pacing.sleeping(20);
+    private static final Pacing BUSY = new Pacing("busy ≤ 1", Pacing.Kind.BUSY, _ -> {});
 
     /** Users wait 10 ms without a job, 15 ms with one that sleeps, and 30 ms with one that does not. */
     private static Results results(double rows, double... latencies) {
-        Results results = new Results(List.of(Way.NO_JOB, NONE, SLEEP, BUSY));
+        Results results = new Results(List.of(Pacing.NO_JOB, NONE, SLEEP, BUSY));
         for (double latency : latencies) {
-            results.add(Way.NO_JOB, run(0, 10));
+            results.add(Pacing.NO_JOB, run(0, 10));
             results.add(SLEEP, run(20_000, 15));
             results.add(NONE, run(50_000, 30));
             results.add(BUSY, run(rows, latency));
@@ -24,18 +24,30 @@ class VerdictTest {
         return results;
     }
 
-    private static Run run(double rows, double p95) {
-        return new Run(rows, 1, p95, 99, 1, 0, 0);
+    private static RunResult run(double rows, double p95) {
+        return new RunResult(rows, 1, p95, 99, 1, 0, 0);
     }
 
     @Test
     void besideSleeps_isTheRatioToASleepWithAsManyRows() {
-        assertThat(new Verdict(results(20_000, 12)).besideSleeps(BUSY).median()).isCloseTo(0.8, TINY);
+        assertThat(new Verdict(results(20_000, 12))
+                        .latencyRelativeToFixedSleep(BUSY)
+                        .median())
+                .isCloseTo(0.8, TINY);
         // Halfway between two sleeps it would be 22.5 ms, and halfway between the longest one and no job 12.5.
-        assertThat(new Verdict(results(35_000, 18)).besideSleeps(BUSY).median()).isCloseTo(0.8, TINY);
-        assertThat(new Verdict(results(10_000, 15)).besideSleeps(BUSY).median()).isCloseTo(1.2, TINY);
+        assertThat(new Verdict(results(35_000, 18))
+                        .latencyRelativeToFixedSleep(BUSY)
+                        .median())
+                .isCloseTo(0.8, TINY);
+        assertThat(new Verdict(results(10_000, 15))
+                        .latencyRelativeToFixedSleep(BUSY)
+                        .median())
+                .isCloseTo(1.2, TINY);
         // No job is faster than one without a pause, but for chance.
-        assertThat(new Verdict(results(51_000, 30)).besideSleeps(BUSY).median()).isCloseTo(1, TINY);
+        assertThat(new Verdict(results(51_000, 30))
+                        .latencyRelativeToFixedSleep(BUSY)
+                        .median())
+                .isCloseTo(1, TINY);
     }
 
     @Test

@@ -2,8 +2,8 @@ package dev.freno.bench.users;
 
 import java.util.Locale;
 
-/** What happens while the job runs. */
-public enum Scene {
+/** The conditions under which the latency benchmark runs its bulk job, such as a surge of users or a slow replica. */
+public enum LoadScenario {
     CALM("nothing else happens"),
     SURGE("for the middle two thirds of the time there are twice as many users"),
     SLOW("the replica is slow"),
@@ -12,7 +12,7 @@ public enum Scene {
 
     private final String description;
 
-    Scene(String description) {
+    LoadScenario(String description) {
         this.description = description;
     }
 
@@ -20,7 +20,7 @@ public enum Scene {
         return this == ALONE ? 0 : 1;
     }
 
-    /** Its name and what happens, for people. */
+    /** Returns the scenario's name and description, for headings in the report. */
     public String title() {
         return name().toLowerCase(Locale.ROOT) + ": " + description;
     }

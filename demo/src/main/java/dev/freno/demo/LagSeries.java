@@ -2,16 +2,16 @@ package dev.freno.demo;
 
 import java.util.List;
 
-/** How far the slowest replica was behind during a run, in the order of time. All is in seconds. Immutable. */
-record Lags(List<Point> points) {
-    /** One measurement, so long after the run's start. */
+/** The lag of the slowest replica during one demo run, as a time series. All values are in seconds. Immutable. */
+record LagSeries(List<Point> points) {
+    /** One lag measurement, taken {@code at} seconds after the start of the run. */
     record Point(double at, double lag) {}
 
-    Lags {
+    LagSeries {
         points = List.copyOf(points);
     }
 
-    /** When the latest point was measured. */
+    /** Returns the time of the latest lag measurement, in seconds since the start of the run. */
     double end() {
         return points.isEmpty() ? 0 : points.getLast().at();
     }
@@ -21,8 +21,8 @@ record Lags(List<Point> points) {
     }
 
     /**
-     * The highest lag in each of so many equal parts of a span. A part without a measurement is like the one before it; what comes after the end
-     * is 0.
+     * Divides a time span into equal buckets, and returns the highest lag in each bucket. A bucket without a
+     * measurement repeats the previous bucket; buckets after the last measurement are 0.
      */
     double[] highest(int parts, double span) {
         double[] highest = new double[parts];

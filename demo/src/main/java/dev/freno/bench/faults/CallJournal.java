@@ -16,14 +16,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Takes all calls, writes them into a file, and judges those about one subject as soon as there will be no more of them.
- * Neither memory nor files grow with the time of a run, if {@link #forgetRules} is called when {@link #isFull}. Thread-safe.
+ * Logs all requests of the fault suite to a file, and checks the completed history of each app or host for
+ * linearizability. Memory and files stay bounded if {@link #forgetRules} is called whenever {@link #isFull} returns
+ * true. Thread-safe.
  */
-final class Journal implements AutoCloseable {
-    /** With more subjects that may have a rule, it is full. */
+final class CallJournal implements AutoCloseable {
+    /** The journal counts as full when more than this many apps and hosts may have a rule. */
     static final int MAX_RULES = 1_000;
 
-    /** More violations and more troubles are counted only. */
+    /** The maximum number of violations, and of the suite's own errors, to store. Further ones are only counted. */
     static final int MAX_KEPT = 100;
 
     private final Path path;
@@ -34,7 +35,7 @@ final class Journal implements AutoCloseable {
     private final Map<String, Long> counts = new TreeMap<>();
     private List<Call> allowed = new ArrayList<>();
 
-    Journal(Path path) throws IOException {
+    CallJournal(Path path) throws IOException {
         this.path = path;
         this.file = Files.newBufferedWriter(path);
     }
@@ -47,7 +48,7 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** Writes a line among the calls. */
+    /** Appends a line to the request log. */
     synchronized void note(String line) {
         try {
             file.write(line);
@@ -57,7 +58,7 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** The lines of a subject, as far as the file goes back. */
+    /** Returns the lines of the current request log that mention the given app or host. */
     synchronized List<String> callsOf(String subject) {
         try {
             file.flush();
@@ -69,12 +70,14 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** Judges the history of a subject that is complete. */
-    void judge(String subject, List<Call> history) {
-        Set<Action> possible = Linearizability.possibleEnds(history);
+    /**
+     * Checks the complete request history of one app or host for linearizability, and records the possible end states.
+     */
+    void verifyHistory(String subject, List<Call> history) {
+        Set<Action> possible = Linearizability.possibleFinalStates(history);
         synchronized (this) {
             if (possible.isEmpty()) {
-                violated("no order of its calls explains what was seen of " + subject, history);
+                recordViolation("no order of its calls explains what was seen of " + subject, history);
             } else if (!possible.equals(Set.of(Action.LIFT))) {
                 possibleRules.put(subject, possible);
             }
@@ -82,12 +85,12 @@ final class Journal implements AutoCloseable {
     }
 
     /**
-     * A promise was broken.
+     * Records that freno has violated a guarantee.
      *
-     * @param what which one, and how
-     * @param proof the calls or observations that prove it, in the order of time
+     * @param what a description of the violation
+     * @param proof the requests or observations that prove the violation, in chronological order
      */
-    synchronized void violated(String what, List<?> proof) {
+    synchronized void recordViolation(String what, List<?> proof) {
         counts.merge("violations", 1L, Long::sum);
         if (violations.size() < MAX_KEPT) {
             violations.add(new Violation(what, proof));
@@ -95,8 +98,8 @@ final class Journal implements AutoCloseable {
     }
 
     /**
-     * Does a step of the suite itself, such as to heal a database, and notes what goes wrong: nothing that the group has promised, but
-     * something to know when the result is read. The run goes on.
+     * Runs one of the suite's own steps, such as repairing a database. If the step fails, the error is recorded for the
+     * report but is not a violation by freno, and the run continues.
      */
     void attempt(String what, Runnable step) {
         try {
@@ -113,27 +116,27 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** The first of them. */
+    /** Returns the first {@link #MAX_KEPT} violations of freno's guarantees. */
     synchronized List<Violation> violations() {
         return List.copyOf(violations);
     }
 
-    /** The first of them. */
-    synchronized List<String> troubles() {
+    /** Returns the first {@link #MAX_KEPT} errors of the fault suite itself. */
+    synchronized List<String> suiteErrors() {
         return List.copyOf(troubles);
     }
 
-    /** What may be in force for each judged subject that may have a rule. */
+    /** Returns the possible final rule states of each verified app or host that may still have a rule. */
     synchronized Map<String, Set<Action>> possibleRules() {
         return Map.copyOf(possibleRules);
     }
 
-    /** Whether it remembers so many rules that the nodes should be compared with them, and emptied. */
+    /** Returns true if so many rules have accumulated that the suite should verify and then remove the nodes' rules. */
     synchronized boolean isFull() {
         return possibleRules.size() > MAX_RULES;
     }
 
-    /** After all rules are lifted. The file begins anew, and takes the place of the one before. */
+    /** Clears the expected rules and rotates the request log. Call this after removing all rules from the nodes. */
     synchronized void forgetRules() {
         possibleRules.clear();
         try {
@@ -145,7 +148,7 @@ final class Journal implements AutoCloseable {
         }
     }
 
-    /** How many calls of which kind and outcome there were, and how much went wrong. */
+    /** Returns the number of requests by kind and outcome, and the numbers of violations and of the suite's errors. */
     synchronized Map<String, Long> counts() {
         return new TreeMap<>(counts);
     }
@@ -154,7 +157,7 @@ final class Journal implements AutoCloseable {
         return counts.getOrDefault("commands " + Outcome.ACKNOWLEDGED, 0L);
     }
 
-    /** The checks that were allowed since the last call of this. */
+    /** Returns and clears the list of checks that freno has allowed. */
     synchronized List<Call> takeAllowed() {
         List<Call> taken = allowed;
         allowed = new ArrayList<>();

@@ -3,15 +3,14 @@ package dev.freno.bench.users;
 import java.util.Locale;
 
 /**
- * What came of a way in one round.
+ * The measurements of one pacing in one round. The users' latencies p50, p95 and p99 are in milliseconds.
  *
- * @param rows that the job changed, a second
- * @param p50 of the users' latencies, in milliseconds, as the next two
- * @param busy how many sessions were, on average
- * @param lag the longest by which the replica was behind, in seconds
- * @param others how many processors other programs used
+ * @param rows the rows that the bulk job changed per second
+ * @param busy the average number of busy sessions
+ * @param lag the highest replication lag, in seconds
+ * @param others the number of processors that unrelated programs used
  */
-public record Run(double rows, double p50, double p95, double p99, double busy, double lag, double others) {
+public record RunResult(double rows, double p50, double p95, double p99, double busy, double lag, double others) {
     @Override
     public String toString() {
         return String.format(

@@ -17,12 +17,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A job that deletes old rows, while a standby is slow and then the reader of changes is away. */
-final class PostgresScene extends Scene {
+/**
+ * The demo on PostgreSQL: a bulk job deletes old rows, while first a standby is slow and then the consumer of a logical
+ * replication slot is disconnected.
+ */
+final class PostgresScenario extends DemoScenario {
     private static final String SLOT = "changes";
     private static final double MEGABYTE = 1 << 20;
 
-    /** For how long a slot has room, at the speed of the job: so it goes the same way on any machine. */
+    /**
+     * The replication slot may retain this many seconds of the job's WAL. Deriving the limit from the job's measured
+     * speed makes the demo behave alike on fast and slow machines.
+     */
     private static final int ROOM_SECONDS = 4;
 
     private final PostgresCluster servers;
@@ -31,10 +37,10 @@ final class PostgresScene extends Scene {
     private int runs;
     private @Nullable PostgresReader reader;
 
-    /** What the database told the reader when that came back; empty if it could go on. */
+    /** PostgreSQL's error message when the slot's consumer reconnected; empty if the consumer could resume. */
     private String error = "";
 
-    private PostgresScene(PostgresCluster servers) throws SQLException {
+    private PostgresScenario(PostgresCluster servers) throws SQLException {
         super(servers, "PostgreSQL", "standby", 340_000, 1_000, 0.04);
         this.servers = servers;
         servers.primary()
@@ -49,13 +55,13 @@ final class PostgresScene extends Scene {
         state = watch.now();
     }
 
-    static PostgresScene open(Terminal terminal) throws SQLException {
+    static PostgresScenario open(Terminal terminal) throws SQLException {
         terminal.say("A job deletes 340,000 rows from PostgreSQL. Meanwhile a standby is slow, and");
         terminal.say("then the reader of changes, which feeds Kafka or a search index, is away.");
         terminal.say("PostgreSQL keeps its log for that reader, but only up to a limit.");
         terminal.say("Starting a primary with two standbys, and freno, on this machine …");
-        // A small log, so that it can become too long within seconds.
-        return new PostgresScene(PostgresCluster.start(LabConfig.of(2)
+        // Small WAL segments let the replication slot exceed max_slot_wal_keep_size within seconds.
+        return new PostgresScenario(PostgresCluster.start(LabConfig.of(2)
                 .with("wal_segment_size", "1")
                 .with("max_wal_size", "1GB")
                 .with("wal_keep_size", "1GB")
@@ -63,8 +69,8 @@ final class PostgresScene extends Scene {
     }
 
     /**
-     * Large databases write more in a minute than this one, and have checkpoints every few minutes. Ends with the
-     * server.
+     * Executes CHECKPOINT twice a second until the server stops. The small demo database thereby imitates, within
+     * seconds, a large database that has a checkpoint every few minutes.
      */
     private void checkpoint() {
         try (Connection connection = servers.primary().connect();
@@ -74,17 +80,17 @@ final class PostgresScene extends Scene {
                 Thread.sleep(500);
             }
         } catch (SQLException | InterruptedException e) {
-            // the demo is over
+            // The demo has ended and stopped the server.
         }
     }
 
     @Override
-    List<PostgresServer> watched() {
+    List<PostgresServer> monitoredServers() {
         return servers.servers();
     }
 
     @Override
-    List<String> rule() {
+    List<String> describeThresholds() {
         return List.of(
                 "freno knows the addresses of the servers, and an account. It lets jobs write",
                 "while no standby is more than " + Demo.THRESHOLD + " s behind, and less than half of that limit",
@@ -92,33 +98,37 @@ final class PostgresScene extends Scene {
     }
 
     @Override
-    void begin() throws SQLException {
+    void beginRun() throws SQLException {
         runs++;
         error = "";
         PostgresReader.slot(servers.primary(), SLOT);
-        read();
+        connectSlotConsumer();
         state = watch.now();
-        super.begin();
+        super.beginRun();
     }
 
     @Override
-    List<Trouble> troubles() {
-        return List.of(slowLink(6), new Trouble("the reader is away", 7, 14, this::leave, this::read));
+    List<ScheduledFault> scheduledFaults() {
+        return List.of(
+                slowLink(6),
+                new ScheduledFault(
+                        "the reader is away", 7, 14, this::disconnectSlotConsumer, this::connectSlotConsumer));
     }
 
     @Override
-    void measured(double perSecond) {
+    void onWriteRateMeasured(double perSecond) {
         String room = Math.max(8, (int) (perSecond * ROOM_SECONDS / MEGABYTE)) + "MB";
         servers.primary().set("max_slot_wal_keep_size", room);
-        servers.primary().set("wal_keep_size", room); // standby 2 needs some of the log, too
+        // Standby 2 is slow, so the primary must retain WAL for that standby too.
+        servers.primary().set("wal_keep_size", room);
     }
 
     @Override
-    long written() {
+    long logBytesWritten() {
         return state.written();
     }
 
-    private void read() {
+    private void connectSlotConsumer() {
         try {
             reader = PostgresReader.start(servers.primary(), servers.rootUser(), SLOT);
         } catch (LabException e) {
@@ -127,7 +137,7 @@ final class PostgresScene extends Scene {
         }
     }
 
-    private void leave() {
+    private void disconnectSlotConsumer() {
         if (reader != null) {
             reader.close();
             reader = null;
@@ -135,7 +145,7 @@ final class PostgresScene extends Scene {
     }
 
     @Override
-    String work(int done) {
+    String chunkStatement(int done) {
         int first = (runs - 1) * rows + done;
         return "DELETE FROM events WHERE id > " + first + " AND id <= " + (first + chunk);
     }
@@ -146,41 +156,41 @@ final class PostgresScene extends Scene {
     }
 
     @Override
-    Task.Delete purge() {
+    Task.Delete purgeTask() {
         return new Task.Delete("events", "id % 2 = 0", null);
     }
 
     @Override
-    String row() {
+    String insertRowStatement() {
         return "INSERT INTO events SELECT coalesce(max(id), 0) + 1, 'a row now and then' FROM events";
     }
 
     @Override
-    List<Double> lags() throws SQLException {
+    List<Double> measureLags() throws SQLException {
         state = watch.now();
         return state.lags().stream().map(lag -> lag.toNanos() / 1e9).toList();
     }
 
     @Override
-    List<Fact> facts() {
+    List<StatusLine> statusLines() {
         String limit = state.room() == 0 ? "" : " of " + Math.round((state.kept() + state.room()) / MEGABYTE);
         String kept = Math.round(state.kept() / MEGABYTE) + limit + " MB";
-        return List.of(
-                new Fact("unread", !state.lost(), state.lost() ? "LOST" : kept + (reader == null ? ", away" : "")));
+        return List.of(new StatusLine(
+                "unread", !state.lost(), state.lost() ? "LOST" : kept + (reader == null ? ", away" : "")));
     }
 
     @Override
-    List<String> end() {
-        leave();
-        // The server notices a moment later that the reader has gone.
+    List<String> endRun() {
+        disconnectSlotConsumer();
+        // Retry, because the slot stays active for a moment after its consumer has disconnected.
         Eventually.eventually(
                 Eventually.LIMIT, () -> servers.primary().execute("SELECT pg_drop_replication_slot('" + SLOT + "')"));
         if (error.isEmpty()) {
             return List.of("missed nothing", "The reader of changes came back, and went on where it had been.");
         }
-        List<String> told =
+        List<String> lines =
                 new ArrayList<>(List.of("lost changes", "The reader of changes came back, and PostgreSQL told it:"));
-        error.lines().forEach(line -> told.add("  " + line.strip()));
-        return told;
+        error.lines().forEach(line -> lines.add("  " + line.strip()));
+        return lines;
     }
 }

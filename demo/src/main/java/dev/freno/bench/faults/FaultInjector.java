@@ -2,8 +2,8 @@ package dev.freno.bench.faults;
 
 import dev.freno.bench.GroupNode;
 import dev.freno.bench.NodeGroup;
-import dev.freno.bench.NodeGroup.Wire;
-import dev.freno.bench.faults.Plan.Fault;
+import dev.freno.bench.NodeGroup.ProxyLink;
+import dev.freno.bench.faults.FaultPlan.Fault;
 import dev.freno.lab.LabCluster;
 import dev.freno.lab.LabException;
 import java.time.Duration;
@@ -11,22 +11,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Does to a group and its shaky store what a plan says, and undoes all of it. A fault that another one leaves no room for hits another
- * node, or is left out. For one thread.
+ * Injects planned faults into the freno nodes, their network and the databases, and repairs the faults. A fault that
+ * conflicts with an active fault is moved to another node, or skipped. Not thread-safe.
  */
-final class Injector {
+final class FaultInjector {
     private static final int SHAKY_REPLICA = 1;
 
     private final NodeGroup group;
     private final LabCluster lab;
-    private final Journal journal;
-    private boolean storeIsHurt;
+    private final CallJournal journal;
+    private boolean hasDatabaseFault;
     private long storeBadFromNanos;
-    private List<BadPeriod> badPeriods = new ArrayList<>();
+    private List<StallPeriod> stallPeriods = new ArrayList<>();
 
-    /** A time in which the shaky store's database applied nothing, from the first write on that it lacks. */
-    record BadPeriod(long fromNanos, long untilNanos) {
-        /** Whether a check was allowed when every value from before was above the threshold, or too old. */
+    /** A period in which a stalled or frozen replica applied nothing, starting at the first write that it missed. */
+    record StallPeriod(long fromNanos, long untilNanos) {
+        /** Returns true if a check was allowed in this period after the lag had certainly exceeded the threshold. */
         boolean forbids(Call call) {
             return call.action() == Action.CHECK_SHAKY
                     && call.outcome() == Call.Outcome.ALLOWED
@@ -35,23 +35,24 @@ final class Injector {
         }
     }
 
-    Injector(NodeGroup group, LabCluster lab, Journal journal) {
+    FaultInjector(NodeGroup group, LabCluster lab, CallJournal journal) {
         this.group = group;
         this.lab = lab;
         this.journal = journal;
     }
 
-    /** Begins a fault, and tells whom it hit. */
-    String begin(Fault fault) {
-        return fault.kind().isOfStore() ? hurtStore(fault) : hurtNode(fault);
+    /** Injects a fault, and returns a description that names the fault and the affected node, if any. */
+    String inject(Fault fault) {
+        return fault.kind().isOfStore() ? injectDatabaseFault(fault) : injectNodeFault(fault);
     }
 
-    private String hurtStore(Fault fault) {
-        // A frozen server executes no statement, and a failover needs all replicas.
-        if (storeIsHurt) {
+    private String injectDatabaseFault(Fault fault) {
+        // Inject one database fault at a time: a frozen server executes no statement, and a failover needs all
+        // replicas.
+        if (hasDatabaseFault) {
             return fault.kind() + " (left out: the store is hurt)";
         }
-        storeIsHurt = true;
+        hasDatabaseFault = true;
         switch (fault.kind()) {
             case FREEZE_STORE -> {
                 lab.freeze(SHAKY_REPLICA);
@@ -65,7 +66,8 @@ final class Injector {
                 lab.killPrimary();
                 lab.promote(FaultSuite.HEALTHY_REPLICA);
             }
-            default -> { // a switchover: nothing is lost
+            default -> {
+                // In a switchover, the old primary stays alive and no transaction is lost.
                 lab.promote(FaultSuite.HEALTHY_REPLICA);
                 lab.demotePrimary();
             }
@@ -73,7 +75,7 @@ final class Injector {
         return fault.kind().toString();
     }
 
-    private String hurtNode(Fault fault) {
+    private String injectNodeFault(Fault fault) {
         List<GroupNode> running = group.nodes().stream()
                 .filter(node -> node.isWanted() && !node.isFrozen())
                 .toList();
@@ -86,10 +88,10 @@ final class Injector {
         GroupNode victim =
                 fault.leader() || followers.isEmpty() ? leader : followers.get(fault.pick() % followers.size());
         int number = victim.number();
-        List<Wire> wires = group.wires(number);
-        // Both still reach the third.
+        List<ProxyLink> wires = group.wires(number);
+        // Pick one peer for the faults of a single link. The victim and that peer can still reach the third node.
         int other = 1 + (number + fault.pick() % 2) % group.nodes().size();
-        List<Wire> link = wires.stream()
+        List<ProxyLink> link = wires.stream()
                 .filter(wire -> wire.from() == other || wire.to() == other)
                 .toList();
         Duration delay = Duration.ofMillis(fault.pick() % 300);
@@ -97,7 +99,8 @@ final class Injector {
             case FREEZE -> victim.freeze();
             case KILL -> victim.kill();
             case RESTART -> victim.end("TERM");
-            case KILL_ALL -> group.nodes().forEach(GroupNode::kill); // as when the power fails
+            // Killing all nodes at once simulates a power failure.
+            case KILL_ALL -> group.nodes().forEach(GroupNode::kill);
             case ISOLATE -> wires.forEach(wire -> wire.proxy().cut());
             case UNPLUG -> wires.forEach(wire -> wire.proxy().hang());
             case MUTE -> wires.forEach(wire -> wire.of(number).drop());
@@ -116,7 +119,7 @@ final class Injector {
         return fault.kind() + " " + victim.name();
     }
 
-    /** Undoes everything, as far as that can be done; what has ended is started again, and may not be ready yet. */
+    /** Repairs all injected faults as far as possible. Stopped nodes are restarted, but may not be ready on return. */
     void healAll() {
         group.healNetwork();
         group.nodes().forEach(node -> journal.attempt("thaw " + node.name(), node::thaw));
@@ -126,29 +129,29 @@ final class Injector {
                 try {
                     node.awaitEnd();
                 } catch (LabException e) {
-                    journal.violated(node.name() + " does not end when it is told to", List.of(node.log()));
+                    journal.recordViolation(node.name() + " does not end when it is told to", List.of(node.log()));
                 }
             }
             journal.attempt("start " + node.name(), node::begin);
         }
     }
 
-    /** Where it fails the store is still hurt, and can be healed again. */
+    /** Repairs the databases. After an exception they stay marked as faulty, so that the next call tries again. */
     private void healStore() {
         if (storeBadFromNanos != 0) {
-            badPeriods.add(new BadPeriod(storeBadFromNanos, System.nanoTime()));
+            stallPeriods.add(new StallPeriod(storeBadFromNanos, System.nanoTime()));
             storeBadFromNanos = 0;
         }
-        if (storeIsHurt) {
+        if (hasDatabaseFault) {
             lab.healAll();
-            storeIsHurt = false;
+            hasDatabaseFault = false;
         }
     }
 
-    /** When the store was bad, since the last call. */
-    List<BadPeriod> takeBadPeriods() {
-        List<BadPeriod> taken = badPeriods;
-        badPeriods = new ArrayList<>();
+    /** Returns and clears the recorded periods in which the replica was stalled or frozen. */
+    List<StallPeriod> takeStallPeriods() {
+        List<StallPeriod> taken = stallPeriods;
+        stallPeriods = new ArrayList<>();
         return taken;
     }
 }

@@ -8,11 +8,12 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How many sessions of the primary are executing something, neither waiting for a lock nor for their client, as a moving average of half a second.
- * That is the candidate for a new metric of freno. Thread-safe.
+ * Tracks the number of busy sessions on the primary, as a moving average over about half a second. A session is busy if
+ * it executes a statement and waits neither for a lock nor for its client. The benchmark evaluates this number as a
+ * candidate for a freno metric. Thread-safe.
  */
-final class Busy implements AutoCloseable {
-    /** As often as freno asks a host. */
+final class BusySessionMonitor implements AutoCloseable {
+    /** The sampling interval of the busy sessions, which equals freno's probe interval. */
     private static final Duration INTERVAL = Duration.ofMillis(50);
 
     private static final double SHARE_OF_NEWEST = 0.1;
@@ -23,7 +24,7 @@ final class Busy implements AutoCloseable {
     private volatile double average;
     private volatile boolean running = true;
 
-    Busy(Primary primary) throws SQLException {
+    BusySessionMonitor(BenchPrimary primary) throws SQLException {
         connection = primary.connect();
         query = primary.busyQuery();
         thread.start();
@@ -41,7 +42,8 @@ final class Busy implements AutoCloseable {
                 LockSupport.parkNanos(INTERVAL.toNanos());
             }
         } catch (SQLException e) {
-            average = Double.NaN; // the end, or an error that the next one to wait reports
+            // The connection was closed or has failed. NaN makes the next awaitAtMost() throw.
+            average = Double.NaN;
         }
     }
 
@@ -49,7 +51,7 @@ final class Busy implements AutoCloseable {
         return average;
     }
 
-    /** Returns when the average is not above this. */
+    /** Blocks until the average number of busy sessions is at most the threshold. */
     void awaitAtMost(double threshold) throws InterruptedException {
         while (average > threshold) {
             Thread.sleep(5);

@@ -8,10 +8,10 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * What is done to a group, round after round, the same for the same seed. All kinds of faults come once, in an order of chance, before one
- * comes again; in every fourth round another one is added before the first is healed.
+ * Generates the faults of each round, deterministically from a seed. Every kind of fault occurs once, in random order,
+ * before any kind repeats. One round in four, on average, has two overlapping faults.
  */
-final class Plan {
+final class FaultPlan {
     private static final int MIN_MILLIS = 800;
     private static final int MAX_MILLIS = 4_000;
     private static final int MIN_STORE_MILLIS = 4_000;
@@ -20,7 +20,9 @@ final class Plan {
     private final Random random;
     private final List<Kind> left = new ArrayList<>();
 
-    /** What can be done; {@link Injector} tells how. The last four are done to the databases behind the group. */
+    /**
+     * The kinds of fault that {@link FaultInjector} implements. The last four affect the databases, not freno's nodes.
+     */
     enum Kind {
         FREEZE,
         KILL,
@@ -50,18 +52,18 @@ final class Plan {
     }
 
     /**
-     * One fault. Immutable.
+     * One planned fault. Immutable.
      *
-     * @param leader whether it hits the node that leads at that time, or one that follows
-     * @param pick chooses among the nodes that come into question, 0 or more
-     * @param time until the next one, or until all is healed
+     * @param leader true to hit the current raft leader, false to hit a follower
+     * @param pick a non-negative random number that selects the follower, link or delay
+     * @param time the wait until the next fault is injected, or until all faults are repaired
      */
     record Fault(Kind kind, boolean leader, int pick, Duration time) {}
 
-    /** One fault or two that overlap, and the time between healing and the next round. */
+    /** One fault or two overlapping faults, and the pause between their repair and the next round. */
     record Round(List<Fault> faults, Duration quiet) {}
 
-    Plan(long seed) {
+    FaultPlan(long seed) {
         random = new Random(seed);
     }
 

@@ -6,43 +6,46 @@ import dev.freno.lab.LabUser;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Makes what a configuration has under the key {@code Stores}. Keys are members of a JSON object, each with a comma behind it. */
-public final class Stores {
-    /** The store that most measurements ask for. */
+/**
+ * Builds the JSON under the key {@code Stores} of a freno configuration. A parameter {@code keys} holds additional JSON
+ * members, each followed by a comma.
+ */
+public final class StoresJson {
+    /** The name of the store that most benchmarks check. */
     public static final String NAME = "lab";
 
-    /** A check of it. */
+    /** The HTTP path of a check on the benchmarks' default store. */
     public static final String CHECK = "/check/bench/mysql/" + NAME;
 
-    /** By these keys the metric is the heartbeat's age. A freno that does not know all of them passes them over. */
+    /** Configuration keys that make the age of the heartbeat row the metric. Another freno ignores unknown keys. */
     public static final String HEARTBEATS = "\"MetricQuery\": \"" + Heartbeat.LAG_QUERY + "\", \"MetricIsAge\": true, ";
 
-    private Stores() {}
+    private StoresJson() {}
 
     /**
-     * All stores of a kind.
+     * Returns the JSON member that configures all stores of one database type.
      *
-     * @param kind such as {@code MySQL}
-     * @param keys what holds for all of them
+     * @param kind the database type, such as {@code MySQL}
+     * @param keys the settings that apply to all of these stores
      */
     public static String of(String kind, LabUser user, String keys, List<String> stores) {
         return "\"%s\": {\"User\": \"%s\", \"Password\": \"%s\", %s\"Clusters\": {%s}}"
                 .formatted(kind, user.name(), user.password(), keys, String.join(", ", stores));
     }
 
-    /** One store. */
+    /** Returns the JSON member that configures one store with a static list of hosts. */
     public static String store(String name, String keys, List<String> hosts) {
         return "\"%s\": {%s\"StaticHostsSettings\": {\"Hosts\": [%s]}}"
                 .formatted(
                         name, keys, hosts.stream().map(host -> '"' + host + '"').collect(Collectors.joining(", ")));
     }
 
-    /** The store {@link #NAME} alone. The other parameters are those of {@link #of}. */
+    /** Returns the configuration of one database type whose only store is {@link #NAME}, with the given servers. */
     public static String alone(String kind, LabUser user, String keys, List<? extends DatabaseServer> servers) {
         return of(kind, user, keys, List.of(store(NAME, "", addresses(servers))));
     }
 
-    /** The store {@link #NAME} alone, with these servers of MariaDB. */
+    /** Returns a MySQL configuration whose only store is {@link #NAME}, with the given threshold and servers. */
     public static String lab(LabUser user, double thresholdSeconds, List<? extends DatabaseServer> servers) {
         return alone("MySQL", user, "\"ThrottleThreshold\": " + thresholdSeconds + ", ", servers);
     }

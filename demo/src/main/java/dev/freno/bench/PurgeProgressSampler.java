@@ -8,17 +8,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Watches how much a server does, from now until it is closed. */
-final class ServerWork implements AutoCloseable {
+/** Samples a database server's progress with a purge every 20 ms, until the sampler is closed. */
+final class PurgeProgressSampler implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
-    private record Moment(long nanos, long work) {}
+    private record ProgressSample(long nanos, long work) {}
 
-    private final PurgedServer server;
-    private final List<Moment> moments = new ArrayList<>();
+    private final PurgeBenchServer server;
+    private final List<ProgressSample> moments = new ArrayList<>();
     private final Thread watching = Thread.ofVirtual().unstarted(this::watch);
 
-    ServerWork(PurgedServer server) {
+    PurgeProgressSampler(PurgeBenchServer server) {
         this.server = server;
         watching.start();
     }
@@ -27,38 +27,39 @@ final class ServerWork implements AutoCloseable {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             while (true) {
-                try (ResultSet row = statement.executeQuery(server.work())) {
+                try (ResultSet row = statement.executeQuery(server.progressQuery())) {
                     row.next();
-                    add(new Moment(
+                    add(new ProgressSample(
                             System.nanoTime(), row.getLong(row.getMetaData().getColumnCount())));
                 }
                 Thread.sleep(INTERVAL);
             }
         } catch (InterruptedException ended) {
-            // closed
+            // close() has interrupted the sampling thread.
         } catch (SQLException lost) {
-            if (!Thread.currentThread().isInterrupted()) { // during an answer, that closes the connection
+            // An interrupt during a query closes the connection, so an SQLException is expected after close().
+            if (!Thread.currentThread().isInterrupted()) {
                 throw new IllegalStateException(lost);
             }
         }
     }
 
-    private synchronized void add(Moment moment) {
+    private synchronized void add(ProgressSample moment) {
         moments.add(moment);
     }
 
     /**
-     * How long the last third of the work has taken so far, as a multiple of the second third; 0 if that was too quick
-     * to be seen.
+     * Returns the time for the last third of the purge divided by the time for the second third, or 0 if the purge was
+     * too fast to be sampled.
      */
     synchronized double slowdown() {
-        long firstThird = reached(1 / 3.0);
-        long secondThird = reached(2 / 3.0);
-        return secondThird == firstThird ? 0 : (double) (reached(1) - secondThird) / (secondThird - firstThird);
+        long firstThird = nanosAtFraction(1 / 3.0);
+        long secondThird = nanosAtFraction(2 / 3.0);
+        return secondThird == firstThird ? 0 : (double) (nanosAtFraction(1) - secondThird) / (secondThird - firstThird);
     }
 
-    /** When this share of the work was done. */
-    private long reached(double share) {
+    /** Returns the {@code nanoTime} at which the given fraction of the purge was done. */
+    private long nanosAtFraction(double share) {
         long first = moments.getFirst().work();
         long wanted = first + (long) (share * (moments.getLast().work() - first));
         return moments.stream()

@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 
 /**
- * A server with the database {@code bulk}, whose table {@code orders} is purged by an indexed date. The account
- * {@code job} may do everything and has no password.
+ * A database server for the purge benchmarks. Rows of the table {@code orders} in the database {@code bulk} are deleted
+ * by an indexed date. The account {@code job} has all privileges and no password.
  */
-abstract sealed class PurgedServer implements AutoCloseable {
+abstract sealed class PurgeBenchServer implements AutoCloseable {
     static final String USER = "job";
     static final String DATABASE = "bulk";
 
-    /** How long a server may take to remove what was deleted. */
+    /** The timeout for the server's background cleanup, such as InnoDB's purge of deleted rows. */
     private static final Duration CLEAN = Duration.ofMinutes(10);
 
     private static final int LEAST_MEGABYTES = 256;
@@ -37,19 +37,19 @@ abstract sealed class PurgedServer implements AutoCloseable {
     private final DatabaseServer server;
     private final AutoCloseable end;
 
-    private PurgedServer(String name, DatabaseServer server, AutoCloseable end) {
+    private PurgeBenchServer(String name, DatabaseServer server, AutoCloseable end) {
         this.name = name;
         this.server = server;
         this.end = end;
     }
 
     /**
-     * Starts a server with enough memory for a table of so many rows.
+     * Starts a database server with enough cache memory for a table with the given number of rows.
      *
      * @param server {@code mariadb}, {@code mysql} or {@code postgresql}
      * @param mySqlRoot the directory in which MySQL is installed
      */
-    static PurgedServer start(String server, Path mySqlRoot, int rows) throws SQLException {
+    static PurgeBenchServer start(String server, Path mySqlRoot, int rows) throws SQLException {
         int megabytes = LEAST_MEGABYTES + rows / ROWS_PER_MEGABYTE;
         return switch (server) {
             case "mariadb" -> mariaDb(megabytes);
@@ -58,25 +58,28 @@ abstract sealed class PurgedServer implements AutoCloseable {
         };
     }
 
-    private static PurgedServer mariaDb(int megabytes) throws SQLException {
+    private static PurgeBenchServer mariaDb(int megabytes) throws SQLException {
         LabCluster cluster = LabCluster.start(
                 LabConfig.of(0).with("innodb-buffer-pool-size", megabytes + "M").with("innodb-log-file-size", "1G"));
-        cluster.heartbeat().pause(); // it reads rows, too
+        // The heartbeat reads rows too, which would distort the count of rows read.
+        cluster.heartbeat().pause();
         return new MySql("MariaDB", cluster.primary(), cluster);
     }
 
-    private static PurgedServer mySql(Path root, int megabytes) throws SQLException {
+    private static PurgeBenchServer mySql(Path root, int megabytes) throws SQLException {
         MySqlServer server = MySqlServer.start(
                 root, 1, "--innodb-buffer-pool-size=" + megabytes + "M", "--innodb-redo-log-capacity=1G");
         return new MySql("MySQL", server, server);
     }
 
-    private static PurgedServer postgreSql(int megabytes) throws SQLException {
+    private static PurgeBenchServer postgreSql(int megabytes) throws SQLException {
         PostgresCluster cluster = PostgresCluster.start(LabConfig.of(0)
                 .with("shared_buffers", megabytes + "MB")
                 .with("max_wal_size", "8GB")
-                .with("full_page_writes", "off") // so that the log grows evenly
-                .with("autovacuum", "off")); // it would come at some jobs
+                // Without full-page writes, the WAL grows evenly with each deleted row.
+                .with("full_page_writes", "off")
+                // Autovacuum would run during only some of the jobs, and distort the comparison.
+                .with("autovacuum", "off"));
         cluster.primary()
                 .execute(
                         "create role job superuser login",
@@ -87,30 +90,30 @@ abstract sealed class PurgedServer implements AutoCloseable {
         return new Postgres(cluster);
     }
 
-    /** The value of {@code --database}. */
+    /** Returns the server's URL for the option {@code --database} of {@code freno change}. */
     abstract String address();
 
     abstract String driverUrl();
 
-    /** A date so many minutes after the first one. */
+    /** Returns an SQL expression for the timestamp that is the given number of minutes after 2020-01-01. */
     abstract String date(String minutes);
 
-    /** Waits until deleted rows are removed, and has the server look at how many are left. */
-    abstract void clean() throws SQLException;
+    /** Waits until InnoDB's purge or VACUUM has removed the deleted rows, and updates the table's statistics. */
+    abstract void cleanUpDeletedRows() throws SQLException;
 
-    /** How many rows and entries of indexes all ended sessions have read, in all tables. */
+    /** Returns the server's count of rows and index entries read in all tables. Open sessions may be missing. */
     abstract long rowsRead() throws SQLException;
 
-    /** A number that grows by about the same with each deleted row, in the second column if there are two. */
-    abstract String work();
+    /** Returns a query whose last column is a counter that grows by about the same amount with each deleted row. */
+    abstract String progressQuery();
 
-    /** One chunk of the loop that people write. */
+    /** Returns the DELETE statement for one chunk of a typical hand-written purge loop, with ORDER BY and LIMIT. */
     abstract String chunk(String table, String condition, int rows);
 
-    /** Begins a transaction that sees all rows of now for as long as it is open. */
-    abstract String[] snapshot();
+    /** Returns the statements that open a transaction with a snapshot, which prevents the cleanup of deleted rows. */
+    abstract String[] openSnapshotStatements();
 
-    /** Keeps the changes that are logged from now on, for {@link #transactionSizes}. */
+    /** Starts retaining the binary log or WAL, so that {@link #transactionSizes} can read the transactions later. */
     abstract void recordTransactions() throws SQLException;
 
     /**
@@ -141,7 +144,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
     }
 
-    /** The first column of the first row. */
+    /** Executes a query and returns the first column of the first row. */
     final String text(String query) throws SQLException {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement();
@@ -151,7 +154,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
     }
 
-    /** The first column of all rows. */
+    /** Executes a query and returns the first column of all rows. */
     final List<String> column(String query) throws SQLException {
         List<String> values = new ArrayList<>();
         try (Connection connection = connect();
@@ -168,7 +171,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         return Long.parseLong(text(query));
     }
 
-    /** Makes the table again. Dates follow the keys, unless they are scattered. */
+    /** Recreates and fills the table {@code orders}. Dates ascend with the primary key unless {@code isScattered}. */
     final void fill(int rows, boolean isScattered) throws SQLException {
         String columns = " (id bigint not null primary key, created " + dateType() + " not null, customer int not null,"
                 + " note varchar(60) not null)";
@@ -191,7 +194,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
             execute("insert into orders select " + id + ", " + created(id, rows, isScattered)
                     + ", customer, note from orders where id <= " + (rows - filled));
         }
-        clean();
+        cleanUpDeletedRows();
     }
 
     abstract String dateType();
@@ -201,8 +204,8 @@ abstract sealed class PurgedServer implements AutoCloseable {
                 (isScattered ? "floor(" + id + " * 7919 % " + rows : "floor(" + id) + " / " + ROWS_PER_MINUTE + ")");
     }
 
-    /** The condition for about so many rows, the oldest ones. */
-    final String oldest(long rows) throws SQLException {
+    /** Returns a WHERE condition that matches approximately the given number of oldest rows. */
+    final String oldestRowsCondition(long rows) throws SQLException {
         return "created <= '" + text("select created from orders order by created limit 1 offset " + (rows - 1)) + "'";
     }
 
@@ -220,9 +223,9 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
     }
 
-    /** MariaDB, too. */
-    private static final class MySql extends PurgedServer {
-        /** What a server may keep for itself. */
+    /** The purge benchmark's SQL for MySQL and MariaDB. */
+    private static final class MySql extends PurgeBenchServer {
+        /** InnoDB's purge counts as finished at this history list length, because the length may never reach 0. */
         private static final int CLEAN_ENTRIES = 100;
 
         private final boolean isMariaDb;
@@ -257,7 +260,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
 
         @Override
-        void clean() throws SQLException {
+        void cleanUpDeletedRows() throws SQLException {
             String history = isMariaDb
                     ? "select variable_value from information_schema.global_status where variable_name = 'innodb_history_list_length'"
                     : "select count from information_schema.innodb_metrics where name = 'trx_rseg_history_len'";
@@ -279,7 +282,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
 
         @Override
-        String work() {
+        String progressQuery() {
             return "show global status like 'Handler_delete'";
         }
 
@@ -289,7 +292,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
 
         @Override
-        String[] snapshot() {
+        String[] openSnapshotStatements() {
             return new String[] {"start transaction with consistent snapshot", "select 1 from orders limit 1"};
         }
 
@@ -323,7 +326,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
     }
 
-    private static final class Postgres extends PurgedServer {
+    private static final class Postgres extends PurgeBenchServer {
         Postgres(PostgresCluster cluster) {
             super("PostgreSQL", cluster.primary(), cluster);
         }
@@ -349,11 +352,11 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
 
         @Override
-        void clean() throws SQLException {
+        void cleanUpDeletedRows() throws SQLException {
             execute("vacuum analyze orders", "checkpoint");
         }
 
-        /** A session adds what it has read when it ends. */
+        /** Waits for other sessions to end first, because PostgreSQL may add a session's statistics only at its end. */
         @Override
         long rowsRead() throws SQLException {
             Eventually.eventually(
@@ -367,7 +370,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
 
         @Override
-        String work() {
+        String progressQuery() {
             return "select pg_current_wal_insert_lsn() - '0/0'";
         }
 
@@ -378,7 +381,7 @@ abstract sealed class PurgedServer implements AutoCloseable {
         }
 
         @Override
-        String[] snapshot() {
+        String[] openSnapshotStatements() {
             return new String[] {"begin isolation level repeatable read", "select 1 from orders limit 1"};
         }
 

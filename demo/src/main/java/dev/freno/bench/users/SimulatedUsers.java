@@ -14,11 +14,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** An application with a pool of connections. Each transaction reads some thousand rows along the key, and changes one. For one thread. */
-final class Users implements AutoCloseable {
+/**
+ * Simulates an application with a connection pool. Each transaction reads 5,000 rows by primary key range and updates
+ * one row. Not thread-safe.
+ */
+final class SimulatedUsers implements AutoCloseable {
     private static final int CONNECTIONS = 16;
 
-    /** A page with many rows, or some joins: about a millisecond of a processor. */
+    /** The rows that each transaction reads. That costs about 1 ms of CPU, like a long listing or a few joins. */
     private static final int READ = 5_000;
 
     private static final int TRIED = 2_000;
@@ -28,7 +31,7 @@ final class Users implements AutoCloseable {
 
     private record Session(Connection connection, PreparedStatement read, PreparedStatement change)
             implements OpenLoad.Transaction {
-        static Session open(Primary primary) throws SQLException {
+        static Session open(BenchPrimary primary) throws SQLException {
             Connection connection = primary.connect();
             connection.setAutoCommit(false);
             return new Session(
@@ -39,7 +42,7 @@ final class Users implements AutoCloseable {
 
         @Override
         public void run() throws SQLException {
-            int account = ThreadLocalRandom.current().nextInt(READ, Primary.ACCOUNTS);
+            int account = ThreadLocalRandom.current().nextInt(READ, BenchPrimary.ACCOUNTS);
             read.setInt(1, account - READ);
             read.setInt(2, account);
             try (ResultSet row = read.executeQuery()) {
@@ -51,24 +54,30 @@ final class Users implements AutoCloseable {
         }
     }
 
-    Users(Primary primary) throws SQLException {
+    SimulatedUsers(BenchPrimary primary) throws SQLException {
         for (int i = 0; i < CONNECTIONS; i++) {
             sessions.add(Session.open(primary));
         }
     }
 
-    /** How many transactions a second the server can do for these users, if nothing else happens: the best of some trials. Each takes a second or so. */
+    /**
+     * Measures the server's maximum throughput without a bulk job, in transactions per second. Returns the best of
+     * several trials, each of which takes about a second.
+     */
     double capacity(int trials) throws InterruptedException, ExecutionException {
         double best = 0;
         for (int trial = 0; trial < trials; trial++) {
             long begin = System.nanoTime();
-            var _ = run(new long[TRIED]); // all of them are due at once
+            // A schedule of zeros makes all transactions due at once.
+            var _ = run(new long[TRIED]);
             best = Math.max(best, TRIED * 1e9 / (System.nanoTime() - begin));
         }
         return best;
     }
 
-    /** Does all transactions of a {@linkplain OpenLoad#plan plan}, and returns their latencies in milliseconds. */
+    /**
+     * Executes all transactions of a {@linkplain OpenLoad#plan schedule}, and returns their latencies in milliseconds.
+     */
     Percentiles run(long[] plan) throws InterruptedException, ExecutionException {
         OpenLoad load = new OpenLoad(plan, OpenLoad.Clock.SYSTEM);
         List<Callable<Void>> work = new ArrayList<>();

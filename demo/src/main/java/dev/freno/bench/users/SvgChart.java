@@ -7,10 +7,11 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * The picture of one scene as elements of SVG: rows a second across, the users' latency up. Each way is a point with its name, and with a line across the
- * middle half of the rounds. The fixed sleeps are joined, and so are the thresholds of {@code busy}. For one thread.
+ * Draws the SVG chart of one scenario, with the job's rows per second on the x axis and the users' latency on the y
+ * axis. Each pacing is a labelled point with an error bar for the interquartile range. One line connects the fixed
+ * sleeps, another the thresholds of busy sessions. Not thread-safe.
  */
-final class Panel {
+final class SvgChart {
     static final int WIDTH = 760;
     static final int HEIGHT = 380;
     static final int FONT = 13;
@@ -21,12 +22,12 @@ final class Panel {
     private static final int BOTTOM = HEIGHT - 50;
     private static final String QUIET = "#555";
 
-    private final List<Point> points;
+    private final List<ChartPoint> points;
     private final Axis across;
     private final Axis up;
     private final StringBuilder svg = new StringBuilder();
 
-    /** What is covered already, so that no label is put there. */
+    /** The areas of the chart that points and labels already occupy, which further labels avoid. */
     private final List<Box> covered = new ArrayList<>();
 
     private record Box(int x, int y, int width, int height) {
@@ -38,10 +39,11 @@ final class Panel {
         }
     }
 
-    Panel(List<Point> points) {
+    SvgChart(List<ChartPoint> points) {
         this.points = points;
-        this.across = Axis.upTo(points.stream().mapToDouble(Point::rows).max().orElseThrow(), 0, RIGHT - LEFT);
-        this.up = Axis.upTo(points.stream().mapToDouble(Point::high).reduce(1.1, Math::max), 1, BOTTOM - TOP);
+        this.across =
+                Axis.upTo(points.stream().mapToDouble(ChartPoint::rows).max().orElseThrow(), 0, RIGHT - LEFT);
+        this.up = Axis.upTo(points.stream().mapToDouble(ChartPoint::high).reduce(1.1, Math::max), 1, BOTTOM - TOP);
     }
 
     String draw(String title) {
@@ -56,14 +58,14 @@ final class Panel {
         for (double value : across.labels()) {
             text(LEFT + across.at(value), BOTTOM + 20, "middle", QUIET, String.format(Locale.ROOT, "%,.0f", value));
         }
-        join(Way.Kind.FIXED_SLEEP);
-        join(Way.Kind.BUSY);
+        join(Pacing.Kind.FIXED_SLEEP);
+        join(Pacing.Kind.BUSY);
         points.forEach(this::mark);
         points.forEach(this::label);
         return svg.toString();
     }
 
-    private int x(Point point) {
+    private int x(ChartPoint point) {
         return LEFT + across.at(point.rows());
     }
 
@@ -71,32 +73,32 @@ final class Panel {
         return BOTTOM - up.at(latency);
     }
 
-    /** Draws a line through the points of this kind, from the slowest job to the fastest. */
-    private void join(Way.Kind kind) {
+    /** Draws a line through the points of one kind of pacing, from the slowest job to the fastest. */
+    private void join(Pacing.Kind kind) {
         String line = points.stream()
-                .filter(point -> point.way().kind() == kind)
-                .sorted(Comparator.comparingDouble(Point::rows))
+                .filter(point -> point.pacing().kind() == kind)
+                .sorted(Comparator.comparingDouble(ChartPoint::rows))
                 .map(point -> x(point) + "," + y(point.latency()))
                 .collect(Collectors.joining(" "));
         svg.append(
                 "<polyline points='%s' fill='none' stroke='%s' stroke-opacity='0.4'/>\n".formatted(line, colour(kind)));
     }
 
-    private void mark(Point point) {
+    private void mark(ChartPoint point) {
         int x = x(point);
         int y = y(point.latency());
-        String colour = colour(point.way().kind());
+        String colour = colour(point.pacing().kind());
         svg.append("<path d='M%d %d V%d' stroke='%s'/>\n".formatted(x, y(point.low()), y(point.high()), colour));
         svg.append(
-                point.way().kind() == Way.Kind.BUSY
+                point.pacing().kind() == Pacing.Kind.BUSY
                         ? "<path d='M%d %d l6 6 l-6 6 l-6 -6 z' fill='%s'/>\n".formatted(x, y - 6, colour)
                         : "<circle cx='%d' cy='%d' r='5' fill='%s'/>\n".formatted(x, y, colour));
         covered.add(new Box(x - 6, y - 6, 12, 12));
     }
 
-    /** Puts the name of a way beside its point: to the right, to the left, above or below, where there is room. */
-    private void label(Point point) {
-        String name = point.way().name();
+    /** Draws a point's label in the first free position: to the right, to the left, above or below. */
+    private void label(ChartPoint point) {
+        String name = point.pacing().name();
         int width = name.length() * FONT * 11 / 20;
         int x = x(point);
         int y = y(point.latency());
@@ -111,10 +113,10 @@ final class Panel {
                 .findFirst()
                 .orElse(places.getFirst());
         covered.add(place);
-        text(place.x, place.y + FONT - 1, "start", colour(point.way().kind()), name);
+        text(place.x, place.y + FONT - 1, "start", colour(point.pacing().kind()), name);
     }
 
-    private static String colour(Way.Kind kind) {
+    private static String colour(Pacing.Kind kind) {
         return switch (kind) {
             case NO_JOB, OTHER -> QUIET;
             case FIXED_SLEEP -> "#2a4fc4";

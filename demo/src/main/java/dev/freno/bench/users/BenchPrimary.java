@@ -1,0 +1,89 @@
+package dev.freno.bench.users;
+
+import dev.freno.lab.DatabaseCluster;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * The database of the latency benchmark: a real primary with an optional replica. The simulated users and the bulk job
+ * each have their own table.
+ */
+public abstract sealed class BenchPrimary implements AutoCloseable permits PostgresPrimary, MariaDbPrimary {
+    static final int ACCOUNTS = 100_000;
+
+    /** The number of chunks into which the bulk job's table is divided, by the column {@code part}. */
+    static final int PARTS = 200;
+
+    static final int ROWS_OF_PART = 2_000;
+
+    private final DatabaseCluster<?> lab;
+
+    BenchPrimary(DatabaseCluster<?> lab) {
+        this.lab = lab;
+    }
+
+    /**
+     * Creates and fills the tables. In the scenario READING, the job's WHERE column gets no index, to force full scans.
+     */
+    final void fill(LoadScenario scene) {
+        lab.primary()
+                .execute(
+                        "create schema bench",
+                        "create table bench.accounts (id int primary key, balance int not null, note varchar(80) not null)"
+                                + storage(),
+                        "insert into bench.accounts select n, 0, repeat('x', 80) from " + numbers(ACCOUNTS),
+                        "create table bench.old_rows (id int primary key, part int not null, changes int not null,"
+                                + " note varchar(80) not null)"
+                                + storage(),
+                        "insert into bench.old_rows select n, floor(n / %d), 0, repeat('x', 80) from %s"
+                                .formatted(ROWS_OF_PART, numbers(PARTS * ROWS_OF_PART)));
+        lab.primary()
+                // An index on the updated column makes the UPDATE as expensive as a typical bulk job.
+                .execute("create index changes on bench.old_rows (changes)");
+        if (scene != LoadScenario.READING) {
+            lab.primary().execute("create index parts on bench.old_rows (part)");
+        }
+    }
+
+    /** Returns an SQL table expression whose column {@code n} holds the numbers from 0 to {@code count - 1}. */
+    abstract String numbers(int count);
+
+    /** Returns the storage options for {@code CREATE TABLE} that let updated rows stay in their page. */
+    abstract String storage();
+
+    final Connection connect() throws SQLException {
+        return lab.primary().connect();
+    }
+
+    /** Returns a temporary directory that exists until this primary is closed. */
+    public final Path directory() {
+        return lab.directory();
+    }
+
+    /** Returns the JSON for the key {@code Stores} of a freno configuration that monitors this database. */
+    public abstract String stores();
+
+    /** Returns the store's type and name as clients use them in a check, such as {@code mysql/lab}. */
+    public abstract String store();
+
+    /**
+     * Returns a query that counts the active sessions that wait neither for a lock nor for their client. The query
+     * excludes its own session and freno's sessions.
+     */
+    abstract String busyQuery();
+
+    /** Makes the replica apply changes slowly, until {@link #cleanUpAfterRun} is called. */
+    abstract void slowReplica();
+
+    /** Returns the replica's lag in seconds, or 0 if there is no replica. */
+    abstract double lag() throws SQLException;
+
+    /** Cleans up after a bulk job, restores the replica's full speed, and waits until the replica has caught up. */
+    abstract void cleanUpAfterRun();
+
+    @Override
+    public void close() throws SQLException {
+        lab.close();
+    }
+}

@@ -48,7 +48,7 @@ class DocumentedOutputTest {
     /** What no command prints, or what another test compares. */
     private static final Set<String> OTHERS = Set.of(
             "README.md: $ freno change --database mysql://job@db1/shop \\", // ChangeViewTest
-            "change.md: db1 (PostgreSQL 17.5)", // the same
+            "change.md: shop on db1 (PostgreSQL 17.5)", // the same
             "README.md: $ curl -s localhost:9777/check/archiver/mysql/main1", // CheckContractTest
             "http.md: $ curl -si http://localhost:9777/check/archiver/mysql/main1", // the same
             "http.md: $ printf 'get freno/mysql/main1\\r\\nquit\\r\\n' | nc memcache1 11211",

@@ -35,8 +35,8 @@ class LimitsPageTest {
             | checks on their way to the leader | {http.nodes.Forwarder$Limits#DEFAULT.checks} | 404 `NO_LEADER` |
             | commands that are not answered yet | {http.routes.RouteTable#MAX_COMMANDS} | 503 |
             | waiting checks on their way to the leader | {http.nodes.Forwarder$Limits#DEFAULT.waits} | answered at once |
-            | event streams | {features.live.LiveStream#MAX_VIEWERS}, and {features.live.LiveStream#MAX_OF_A_CLIENT} of one client | 503 |
-            | questions about more than {features.history.HistoryRoutes#SHORT} of the past | {features.history.HistoryRoutes#MAX_LONG} at a time | 503 |
+            | event streams | {features.live.LiveStream#MAX_VIEWERS}, and {features.live.LiveStream#MAX_STREAMS_PER_CLIENT} of one client | 503 |
+            | questions about more than {features.history.HistoryRoutes#MAX_SHORT_RANGE} of the past | {features.history.HistoryRoutes#MAX_LONG_QUERIES} at a time | 503 |
             | answers that clients do not read | {http.wire.UnsentBytes#MAX} B | 503, or the connection is closed |
             | open requests on an HTTP/2 connection | {http.HttpLimits#STREAMS_PER_CONNECTION} | refused |
             """;

@@ -10,54 +10,56 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Several places of which each can answer. They are asked in their order until one does. One that has failed is asked last for
- * {@link #REST}, so that a hung one does not hold up every refresh. Thread-safe.
+ * Fails over between endpoints that all return the same host list, such as the REST APIs of a Patroni cluster. The
+ * endpoints are tried in order until one responds. A failed endpoint is tried last for {@link #FAILURE_BACKOFF}, so
+ * that a hung endpoint does not delay every refresh. Thread-safe.
  *
- * @param <P> the place; its text is what an operator knows it by
+ * @param <P> the endpoint type, whose {@code toString()} appears in messages for the operator
  */
 final class Alternatives<P> {
-    static final Duration REST = Duration.ofSeconds(30);
+    static final Duration FAILURE_BACKOFF = Duration.ofSeconds(30);
 
-    private final List<P> places;
+    private final List<P> endpoints;
     private final Moments moments;
     private final Map<P, Long> failedAtNanos = new ConcurrentHashMap<>();
 
-    /** Asks one place, and blocks for as long as the limit says. */
+    /** Fetches the host list from one endpoint, blocking for at most the time limit. */
     @FunctionalInterface
-    interface Question<P> {
-        HostList ask(P place, Duration limit) throws FetchException;
+    interface EndpointQuery<P> {
+        HostList fetch(P endpoint, Duration limit) throws FetchException;
     }
 
-    Alternatives(List<P> places, Moments moments) {
-        this.places = List.copyOf(places);
+    Alternatives(List<P> endpoints, Moments moments) {
+        this.endpoints = List.copyOf(endpoints);
         this.moments = moments;
     }
 
-    /** The first answer; fails if there is none, with what each place had to say. */
-    HostList ask(Question<P> question, Duration deadline) throws FetchException {
+    /** Returns the host list of the first endpoint that responds. If all fail, the exception lists every error. */
+    HostList fetchFromFirstAvailable(EndpointQuery<P> query, Duration deadline) throws FetchException {
         long end = moments.now().nanos() + deadline.toNanos();
-        List<P> inTurn = new ArrayList<>(places);
-        inTurn.sort(Comparator.comparing(this::isResting));
+        List<P> ordered = new ArrayList<>(endpoints);
+        ordered.sort(Comparator.comparing(this::hasFailedRecently));
         List<String> failures = new ArrayList<>();
-        for (P place : inTurn) {
-            // Those that come later get their share of the time, too.
-            long limit = (end - moments.now().nanos()) / (inTurn.size() - failures.size());
+        for (P endpoint : ordered) {
+            // Divide the remaining time evenly, so that a hung endpoint leaves time for the endpoints after it.
+            long limit = (end - moments.now().nanos()) / (ordered.size() - failures.size());
             try {
-                HostList answer = question.ask(place, Duration.ofNanos(Math.max(1, limit)));
-                failedAtNanos.remove(place);
-                return place.equals(places.getFirst())
+                HostList answer = query.fetch(endpoint, Duration.ofNanos(Math.max(1, limit)));
+                failedAtNanos.remove(endpoint);
+                return endpoint.equals(endpoints.getFirst())
                         ? answer
-                        : answer.warning("answered by " + place + ", since " + places.getFirst() + " failed lately");
+                        : answer.withWarning(
+                                "answered by " + endpoint + ", since " + endpoints.getFirst() + " failed lately");
             } catch (FetchException failed) {
-                failedAtNanos.put(place, moments.now().nanos());
-                failures.add(place + ": " + failed.getMessage());
+                failedAtNanos.put(endpoint, moments.now().nanos());
+                failures.add(endpoint + ": " + failed.getMessage());
             }
         }
         throw new FetchException(String.join("; ", failures));
     }
 
-    private boolean isResting(P place) {
-        Long failed = failedAtNanos.get(place);
-        return failed != null && moments.now().nanos() - failed < REST.toNanos();
+    private boolean hasFailedRecently(P endpoint) {
+        Long failed = failedAtNanos.get(endpoint);
+        return failed != null && moments.now().nanos() - failed < FAILURE_BACKOFF.toNanos();
     }
 }

@@ -21,11 +21,11 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /**
- * The hosts that a DNS name stands for. A name that exists without records of the type has no hosts: whoever answers for it
- * says so. A name that does not exist is a failure, which keeps the hosts known before: it may be a mistake or a hiccup,
- * and the probes tell what has become of the hosts.
+ * Discovers the hosts of a store from the A, AAAA or SRV records of a DNS name. A name that exists without records of
+ * the requested type yields an empty host list. A name that does not exist (NXDOMAIN) may be a mistake or a brief
+ * fault, so the fetch fails, and the store keeps probing its previous hosts.
  *
- * @param servers those that the system names now
+ * @param servers supplies the system's current name servers
  */
 record DnsHosts(SourceSettings.Dns settings, Callable<NameServers> servers, Moments moments) implements HostSource {
 
@@ -50,18 +50,18 @@ record DnsHosts(SourceSettings.Dns settings, Callable<NameServers> servers, Mome
     }
 
     /**
-     * What records name.
+     * Converts A, AAAA and SRV records to hosts.
      *
-     * @param port of those that name none
+     * @param port the port for A and AAAA records, which carry no port
      */
     static Set<InstanceKey> hosts(List<Record> records, int port) throws FetchException {
         Set<InstanceKey> hosts = new HashSet<>();
         try {
             for (Record record : records) {
                 switch (record) {
-                    case ARecord four -> hosts.add(new InstanceKey(text(four.getAddress()), port));
-                    case AAAARecord six -> hosts.add(new InstanceKey(text(six.getAddress()), port));
-                    // A target of "." means that there is no such service (RFC 2782).
+                    case ARecord ipv4 -> hosts.add(new InstanceKey(formatHostAddress(ipv4.getAddress()), port));
+                    case AAAARecord ipv6 -> hosts.add(new InstanceKey(formatHostAddress(ipv6.getAddress()), port));
+                    // An SRV target of "." means that the service is not available (RFC 2782).
                     case SRVRecord service
                     when !service.getTarget().equals(Name.root) ->
                         hosts.add(new InstanceKey(
@@ -75,7 +75,7 @@ record DnsHosts(SourceSettings.Dns settings, Callable<NameServers> servers, Mome
         return hosts;
     }
 
-    private static String text(InetAddress address) {
+    private static String formatHostAddress(InetAddress address) {
         if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
             throw new IllegalArgumentException(NetUtil.toAddressString(address) + " is no host's address");
         }

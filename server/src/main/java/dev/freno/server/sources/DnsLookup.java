@@ -32,16 +32,17 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /**
- * One look-up. Nothing is cached, and the hosts file is not read. Each question goes to the name servers in their order until one
- * gives a usable answer, and a second time to each; a server that has failed is asked last from then on.
+ * Performs one DNS lookup, without a cache and without reading the hosts file. Each query goes to the name servers in
+ * order until one returns a usable response, in up to two rounds. A name server that has failed is tried last for the
+ * rest of the lookup.
  *
- * <p>For one thread, which it blocks.
+ * <p>Not thread-safe. Blocks the calling thread.
  */
 final class DnsLookup {
-    /** How long one server may take for one question, before the next server is asked. */
+    /** The timeout for one DNS query to one name server, after which the next name server is tried. */
     static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How often each server is asked one question; a datagram may be lost. */
+    /** The number of attempts per name server for one query, because a UDP datagram may be lost. */
     static final int ROUNDS = 2;
 
     private static final int MAX_ALIASES = 16;
@@ -60,7 +61,7 @@ final class DnsLookup {
         byte[] ask(InetSocketAddress server, byte[] question, boolean overTcp, Duration limit) throws IOException;
     }
 
-    /** Asks nothing yet, but time runs. */
+    /** Starts the deadline of the lookup, but sends no DNS query yet. */
     DnsLookup(NameServers servers, Network network, Moments moments, Duration deadline) {
         this.servers = servers;
         this.network = network;
@@ -70,7 +71,7 @@ final class DnsLookup {
         this.order = new ArrayDeque<>(servers.addresses());
     }
 
-    /** All name servers were asked, and the last one answered SERVFAIL. */
+    /** Thrown when all name servers have failed, and the last one returned SERVFAIL. */
     private static final class ServerFailureException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -80,12 +81,13 @@ final class DnsLookup {
     }
 
     /**
-     * Looks a name up, completed as the system does it: the first of its full names that has records is the one that counts. One without
-     * records, as a wildcard of another type gives, and one for which the servers fail are passed over.
+     * Resolves a name with the system's search domains, and returns the records of the first fully qualified candidate
+     * that has any. Candidates without records (for example because of a wildcard of another type) and candidates that
+     * yield SERVFAIL are skipped.
      *
-     * @param types each has to be answered
-     * @return all records of these types, empty if the name exists without any
-     * @throws FetchException if there is no such name, or no usable answer
+     * @param types the record types to query, all of which must be answered
+     * @return all records of these types, or an empty list if the name exists without such records
+     * @throws FetchException if the name does not exist, or no name server returns a usable response
      */
     List<Record> find(String name, List<Integer> types) throws FetchException {
         boolean exists = false;
@@ -107,7 +109,7 @@ final class DnsLookup {
             }
             failure = failed == null ? failure : failed;
             if (!records.isEmpty()) {
-                break; // this is the name, and some of its records are missing
+                break; // The name exists, but one record type failed. Do not try further search domains.
             }
         }
         if (failure != null) {
@@ -119,24 +121,24 @@ final class DnsLookup {
         throw new FetchException("there is no name " + name + ", says " + servers.describe());
     }
 
-    /** The records of a full name, or of what it is an alias for; null if there is no such name. */
+    /** Returns the records of a fully qualified name, following CNAME aliases, or null for NXDOMAIN. */
     private @Nullable List<Record> find(String fullName, int type) throws FetchException, ServerFailureException {
-        Name asked;
+        Name queriedName;
         try {
-            asked = Name.fromString(fullName);
+            queriedName = Name.fromString(fullName);
         } catch (TextParseException noName) {
             throw new FetchException("'" + fullName + "' is not a DNS name: " + noName.getMessage());
         }
         int aliases = 0;
         while (true) {
-            Message answer = answer(Message.newQuery(Record.newRecord(asked, type, DClass.IN)));
+            Message answer = queryAnyServer(Message.newQuery(Record.newRecord(queriedName, type, DClass.IN)));
             Map<Name, Name> targets = new HashMap<>();
             for (Record record : answer.getSection(Section.ANSWER)) {
                 if (record instanceof CNAMERecord alias) {
                     targets.put(alias.getName(), alias.getTarget());
                 }
             }
-            Name end = asked;
+            Name end = queriedName;
             while (targets.containsKey(end)) {
                 end = targets.get(end);
                 if (++aliases > MAX_ALIASES) {
@@ -152,15 +154,15 @@ final class DnsLookup {
                     .filter(record ->
                             record.getType() == type && record.getName().equals(owner))
                     .toList();
-            if (!found.isEmpty() || end.equals(asked)) {
+            if (!found.isEmpty() || end.equals(queriedName)) {
                 return found;
             }
-            asked = end;
+            queriedName = end;
         }
     }
 
-    private Message answer(Message query) throws FetchException, ServerFailureException {
-        String why = "";
+    private Message queryAnyServer(Message query) throws FetchException, ServerFailureException {
+        String lastError = "";
         boolean isServerFailure = false;
         for (int attempt = 0; attempt < ROUNDS * servers.addresses().size(); attempt++) {
             InetSocketAddress server = order.getFirst();
@@ -170,9 +172,9 @@ final class DnsLookup {
                         "no complete answer within " + deadline.toMillis() + " ms from " + servers.describe());
             }
             try {
-                return answer(server, query, Duration.ofNanos(Math.min(left, QUERY_TIMEOUT.toNanos())));
+                return queryServer(server, query, Duration.ofNanos(Math.min(left, QUERY_TIMEOUT.toNanos())));
             } catch (IOException | RuntimeException failed) {
-                why = "name server " + NameServers.text(server) + ", asked for "
+                lastError = "name server " + NameServers.formatAddress(server) + ", asked for "
                         + Type.string(query.getQuestion().getType()) + " of "
                         + query.getQuestion().getName() + ", " + failed.getMessage();
                 isServerFailure = SERVER_FAILURE.equals(failed.getMessage());
@@ -180,16 +182,19 @@ final class DnsLookup {
             }
         }
         if (isServerFailure) {
-            throw new ServerFailureException(why);
+            throw new ServerFailureException(lastError);
         }
-        throw new FetchException(why);
+        throw new FetchException(lastError);
     }
 
-    /** An error is a failure, so that the next server is asked, and so is what is no answer or not all of it. */
-    private Message answer(InetSocketAddress server, Message query, Duration limit) throws IOException {
-        Message answer = ask(server, query, false, limit);
+    /**
+     * Queries one name server, and retries over TCP if the UDP response is truncated. Throws on an error code and on an
+     * invalid or incomplete response, so that the caller tries the next name server.
+     */
+    private Message queryServer(InetSocketAddress server, Message query, Duration limit) throws IOException {
+        Message answer = sendQuery(server, query, false, limit);
         if (answer.getHeader().getFlag(Flags.TC)) {
-            answer = ask(server, query, true, limit);
+            answer = sendQuery(server, query, true, limit);
         }
         int code = answer.getHeader().getRcode();
         if (!answer.getHeader().getFlag(Flags.QR)) {
@@ -207,7 +212,8 @@ final class DnsLookup {
         return answer;
     }
 
-    private Message ask(InetSocketAddress server, Message query, boolean overTcp, Duration limit) throws IOException {
+    private Message sendQuery(InetSocketAddress server, Message query, boolean overTcp, Duration limit)
+            throws IOException {
         byte[] answer;
         try {
             answer = network.ask(server, query.toWire(), overTcp, limit);
@@ -226,7 +232,7 @@ final class DnsLookup {
         }
     }
 
-    /** Sends one question to a name server and waits for the answer, over a socket for this alone. Immutable; blocks. */
+    /** Sends each DNS query over a new socket, and blocks until the response arrives. Immutable. */
     record Sockets(Moments moments) implements Network {
         private static final int HEADER_BYTES = 12;
         private static final int MAX_MESSAGE = 0xffff;
@@ -238,18 +244,18 @@ final class DnsLookup {
         public byte[] ask(InetSocketAddress server, byte[] question, boolean overTcp, Duration limit)
                 throws IOException {
             long end = moments.now().nanos() + limit.toNanos();
-            return overTcp ? overTcp(server, question, end) : overUdp(server, question, end);
+            return overTcp ? exchangeOverTcp(server, question, end) : exchangeOverUdp(server, question, end);
         }
 
-        private byte[] overUdp(InetSocketAddress server, byte[] question, long end) throws IOException {
+        private byte[] exchangeOverUdp(InetSocketAddress server, byte[] question, long end) throws IOException {
             try (DatagramSocket socket = new DatagramSocket()) {
-                // A connected socket takes what comes from the server alone.
+                // A connected UDP socket only receives datagrams from this name server.
                 socket.connect(server);
                 socket.send(new DatagramPacket(question, question.length));
                 byte[] buffer = new byte[MAX_MESSAGE];
                 while (true) {
                     DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
-                    socket.setSoTimeout(left(end));
+                    socket.setSoTimeout(remainingMillis(end));
                     socket.receive(packet);
                     boolean isAnswer = packet.getLength() >= HEADER_BYTES
                             && Arrays.equals(buffer, 0, FLAGS, question, 0, FLAGS)
@@ -261,24 +267,25 @@ final class DnsLookup {
             }
         }
 
-        private byte[] overTcp(InetSocketAddress server, byte[] question, long end) throws IOException {
+        private byte[] exchangeOverTcp(InetSocketAddress server, byte[] question, long end) throws IOException {
             try (Socket socket = new Socket()) {
-                socket.connect(server, left(end));
+                socket.connect(server, remainingMillis(end));
                 socket.getOutputStream()
                         .write(ByteBuffer.allocate(Short.BYTES + question.length)
                                 .putShort((short) question.length)
                                 .put(question)
                                 .array());
-                int length = ByteBuffer.wrap(read(socket, Short.BYTES, end)).getShort() & 0xffff;
-                return read(socket, length, end);
+                int length =
+                        ByteBuffer.wrap(readFully(socket, Short.BYTES, end)).getShort() & 0xffff;
+                return readFully(socket, length, end);
             }
         }
 
-        private byte[] read(Socket socket, int length, long end) throws IOException {
+        private byte[] readFully(Socket socket, int length, long end) throws IOException {
             InputStream in = socket.getInputStream();
             byte[] bytes = new byte[length];
             for (int count = 0; count < length; ) {
-                socket.setSoTimeout(left(end));
+                socket.setSoTimeout(remainingMillis(end));
                 int more = in.read(bytes, count, length - count);
                 if (more < 0) {
                     throw new EOFException("the connection ended");
@@ -288,7 +295,7 @@ final class DnsLookup {
             return bytes;
         }
 
-        private int left(long end) throws SocketTimeoutException {
+        private int remainingMillis(long end) throws SocketTimeoutException {
             long nanos = end - moments.now().nanos();
             if (nanos <= 0) {
                 throw new SocketTimeoutException("no time left");

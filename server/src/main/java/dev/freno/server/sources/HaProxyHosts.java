@@ -18,16 +18,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The servers of an HAProxy pool, from the statistics pages of one or more HAProxies: all that any of them names. A page that
- * fails takes nothing from what the others say; the hosts that it named last are in doubt meanwhile. Thread-safe.
+ * Discovers the servers of an HAProxy pool, as the union of the statistics pages of one or more HAProxy instances. If
+ * one page fails, the other pages still count, and the hosts that the failed page last listed are reported as unsure.
+ * Thread-safe.
  */
 final class HaProxyHosts implements HostSource {
     private final SourceSettings.HaProxy settings;
     private final List<HaProxyPage> pages;
     private final Moments moments;
 
-    /** The hosts that each page named last. */
-    private final Map<HaProxyPage, Set<InstanceKey>> named = new ConcurrentHashMap<>();
+    /** The hosts that each statistics page listed in its last successful fetch. */
+    private final Map<HaProxyPage, Set<InstanceKey>> lastListedHosts = new ConcurrentHashMap<>();
 
     HaProxyHosts(SourceSettings.HaProxy settings, List<HaProxyPage> pages, Moments moments) {
         this.settings = settings;
@@ -38,17 +39,17 @@ final class HaProxyHosts implements HostSource {
     @Override
     public HostList fetch(Duration deadline) throws FetchException {
         long begin = moments.now().nanos();
-        // Whoever asked gives up at the deadline: what the others say has to be there before.
+        // Use only 80% of the deadline, so that a partial result is returned before the caller gives up.
         long end = begin + deadline.multipliedBy(4).dividedBy(5).toNanos();
         Set<InstanceKey> hosts = new HashSet<>();
         Map<InstanceKey, String> unsure = new HashMap<>();
         Set<InstanceKey> removed = new HashSet<>();
         long oldest = begin;
-        Set<InstanceKey> ofFailedPages = new HashSet<>();
+        Set<InstanceKey> hostsOfFailedPages = new HashSet<>();
         List<String> failures = new ArrayList<>();
         Set<String> warnings = new LinkedHashSet<>();
         for (int i = 0; i < pages.size(); i++) {
-            // One that stalls leaves the others their share of the time.
+            // Divide the remaining time evenly, so that a stalled HAProxy leaves time for the pages after it.
             long left = end - moments.now().nanos();
             try {
                 SharedAnswer.DatedValue<StatsPage> page =
@@ -56,7 +57,7 @@ final class HaProxyHosts implements HostSource {
                 HostList found = page.value().hosts(settings.pool(), settings.port());
                 Set<InstanceKey> all = new HashSet<>(found.hosts());
                 all.addAll(found.unsure().keySet());
-                named.put(pages.get(i), all);
+                lastListedHosts.put(pages.get(i), all);
                 hosts.addAll(found.hosts());
                 unsure.putAll(found.unsure());
                 removed.addAll(found.removed());
@@ -66,15 +67,15 @@ final class HaProxyHosts implements HostSource {
                 }
             } catch (FetchException failed) {
                 failures.add((pages.size() == 1 ? "" : pages.get(i) + ": ") + failed.getMessage());
-                ofFailedPages.addAll(named.getOrDefault(pages.get(i), Set.of()));
+                hostsOfFailedPages.addAll(lastListedHosts.getOrDefault(pages.get(i), Set.of()));
             }
         }
         if (failures.size() == pages.size()) {
             throw new FetchException(String.join("; ", failures));
         }
         warnings.addAll(failures);
-        ofFailedPages.removeAll(removed);
-        ofFailedPages.forEach(host -> unsure.putIfAbsent(host, "its HAProxy page fails"));
+        hostsOfFailedPages.removeAll(removed);
+        hostsOfFailedPages.forEach(host -> unsure.putIfAbsent(host, "its HAProxy page fails"));
         return new HostList(
                 hosts,
                 unsure,
@@ -89,23 +90,22 @@ final class HaProxyHosts implements HostSource {
                 + pages.stream().map(HaProxyPage::toString).collect(Collectors.joining(", "));
     }
 
-    /** The statistics page at one address. Thread-safe. */
+    /** Fetches the statistics page of one HAProxy instance, for all stores that use the instance. Thread-safe. */
     static final class HaProxyPage {
-        /** The longest page that is taken: 20,000 servers or more. */
+        /** The size limit of an HAProxy statistics page, which is enough for at least 20,000 servers. */
         static final int MAX_BYTES = 8 << 20;
 
         private final URI address;
         private final HttpFetcher fetcher;
         private final SharedAnswer<StatsPage> answer;
 
-        /** Asks nothing yet. */
         HaProxyPage(URI address, HttpFetcher fetcher, Moments moments) {
             this.address = address;
             this.fetcher = fetcher;
-            this.answer = new SharedAnswer<>("HAProxy at " + this, this::read, moments);
+            this.answer = new SharedAnswer<>("HAProxy at " + this, this::downloadPage, moments);
         }
 
-        /** The address of the page as CSV: what HAProxy looks for follows the page's own address, query included. */
+        /** Returns the URL of the statistics in CSV format. HAProxy expects ";csv" at the very end, after any query. */
         static URI csv(URI address) {
             String path = address.getRawPath().isEmpty() ? "/" : address.getRawPath();
             String query = address.getRawQuery() == null ? "" : "?" + address.getRawQuery();
@@ -117,7 +117,7 @@ final class HaProxyHosts implements HostSource {
             return answer.ask(limit);
         }
 
-        private StatsPage read(Duration limit) throws FetchException {
+        private StatsPage downloadPage(Duration limit) throws FetchException {
             HttpFetcher.Page page = fetcher.fetch(csv(address), limit, MAX_BYTES);
             return switch (page.status()) {
                 case 200 -> StatsPage.parse(page.body().getBytes());
@@ -126,7 +126,7 @@ final class HaProxyHosts implements HostSource {
             };
         }
 
-        /** Without account and query, which may be secret. */
+        /** Returns the URL of the page without credentials and query string, which may contain secrets. */
         @Override
         public String toString() {
             String authority = address.getRawAuthority();

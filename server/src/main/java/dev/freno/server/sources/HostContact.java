@@ -2,13 +2,13 @@ package dev.freno.server.sources;
 
 import dev.freno.core.store.InstanceKey;
 
-/** What a store knows of its hosts because it asks them itself. Thread-safe; never blocks. */
+/** Gives host discovery the results of a store's own probes of its hosts. Thread-safe; never blocks. */
 @FunctionalInterface
 public interface HostContact {
-    /** Whether a host answered when it was last asked, if only to refuse the login. */
+    /** Returns whether the host was reachable in its last probe. A refused login counts as reachable. */
     boolean answers(InstanceKey host);
 
-    /** Whether a host replicates from a primary that the store lists, if it reports that. */
+    /** Returns whether the host replicates from a primary of the store, as far as the host reports its source. */
     default boolean follows(InstanceKey host) {
         return true;
     }

@@ -10,16 +10,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a source answers. It is a proposal: {@link StoreMembers} says who belongs to the store.
+ * The result of one fetch from a host source, such as HAProxy or DNS. The list is only a proposal: {@link StoreMembers}
+ * decides which hosts belong to the store.
  *
- * <p>Immutable. A host that is named several times is the first of these: there, unsure, removed.
+ * <p>Immutable. A host that is given in several sets is kept only in the first of: hosts, unsure, removed, unnamed.
  *
- * @param hosts those that are there, maybe none
- * @param unsure those that the source has not made up its mind about, and what it says of them in a word or two
- * @param removed those that somebody has taken out on purpose
- * @param unnamed those that the source named before and does not name now, although they run: they count as long as they follow the store's primary
- * @param age by how much the answer is older than the question: what stores share is asked for once, and not anew for each
- * @param warning what an operator should know although there is an answer, without secrets; null for nothing
+ * @param hosts the hosts that the source lists as members, possibly none
+ * @param unsure the hosts in a transitional or unhealthy state, each with a short status such as "SHUNNED"
+ * @param removed the hosts that were deliberately taken out of service
+ * @param unnamed running hosts that the source does not list any more, which count while they replicate from the
+ *     store's primary
+ * @param age the age of the data when the fetch began, which is above zero if another store's response was reused
+ * @param warning a warning for the operator, without secrets, or null
  */
 public record HostList(
         Set<InstanceKey> hosts,
@@ -28,7 +30,7 @@ public record HostList(
         Set<InstanceKey> unnamed,
         Duration age,
         @Nullable String warning) {
-    /** Of a source that names all that are there. */
+    /** Creates a host list for a source that does not track running hosts that it no longer lists. */
     public HostList(
             Set<InstanceKey> hosts,
             Map<InstanceKey, String> unsure,
@@ -54,19 +56,22 @@ public record HostList(
         unnamed = Set.copyOf(onlyUnnamed);
     }
 
-    /** Hosts that are as new as can be, from a source of which there is nothing else to say. */
+    /** Creates a fresh host list with no unsure or removed hosts and no warning. */
     public static HostList of(Collection<InstanceKey> hosts) {
         return new HostList(Set.copyOf(hosts), Map.of(), Set.of(), Duration.ZERO, null);
     }
 
-    HostList warning(String more) {
+    HostList withWarning(String more) {
         return new HostList(hosts, unsure, removed, unnamed, age, warning == null ? more : warning + "; " + more);
     }
 
-    /** The same with further hosts: some that are there although they are not named, and some that only run. */
-    HostList withUnnamed(Set<InstanceKey> there, Set<InstanceKey> running) {
+    /**
+     * Returns a copy with hosts that the source does not list: {@code members} count like listed hosts, and
+     * {@code running} count only while they replicate from the store's primary.
+     */
+    HostList withUnnamed(Set<InstanceKey> members, Set<InstanceKey> running) {
         Set<InstanceKey> all = new HashSet<>(hosts);
-        all.addAll(there);
+        all.addAll(members);
         return new HostList(all, unsure, removed, running, age, warning);
     }
 }

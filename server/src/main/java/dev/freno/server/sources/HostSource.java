@@ -3,24 +3,24 @@ package dev.freno.server.sources;
 import dev.freno.server.net.FetchException;
 import java.time.Duration;
 
-/** Says which hosts one store has at present. Thread-safe; asked one time at a time. */
+/** Discovers the current hosts of one store. Thread-safe; the inventory runs only one fetch at a time. */
 public interface HostSource {
-    /** How long a source may take for one fetch that has no configured time of its own. */
+    /** The timeout of one fetch, for host sources that have no configurable timeout. */
     Duration USUAL_DEADLINE = Duration.ofSeconds(5);
 
     /**
-     * Asks for the hosts, and blocks meanwhile.
+     * Fetches the current host list, blocking the calling thread.
      *
-     * @param deadline after which nobody waits any more, bodies included
+     * @param deadline the time limit for the whole fetch, including reading response bodies
      * @throws FetchException with a message for the operator
      */
     HostList fetch(Duration deadline) throws FetchException;
 
-    /** How long one fetch may take: the deadline that the inventory gives it. */
+    /** Returns the timeout that the inventory applies to each fetch from this host source. */
     default Duration deadline() {
         return USUAL_DEADLINE;
     }
 
-    /** A few words for logs and reports, without secrets, for example {@code the configuration}. */
+    /** Describes this host source for logs and reports, without secrets, for example {@code the configuration}. */
     String describe();
 }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Makes the sources that a configuration names, and holds what they share: connections, and pages that several stores
- * read. One for a node. Thread-safe.
+ * Creates the configured host sources, and holds the resources that they share: HTTP connections, and the HAProxy and
+ * ProxySQL responses that several stores read. Each freno node has one instance. Thread-safe.
  */
 public final class HostSources implements AutoCloseable {
     private final Moments moments;
@@ -22,10 +22,12 @@ public final class HostSources implements AutoCloseable {
     private final Map<URI, HaProxyPage> haProxies = new ConcurrentHashMap<>();
     private final Map<ProxySqlAdmin.Access, ProxySqlAdmin> proxySqls = new ConcurrentHashMap<>();
 
-    /** Those that remember what they named before, which has to outlast a change of the store's other settings. */
-    private final Map<SourceSettings, HostSource> remembering = new ConcurrentHashMap<>();
+    /**
+     * The ProxySQL and Patroni sources, cached so that their memory of earlier hosts survives a reload of the store.
+     */
+    private final Map<SourceSettings, HostSource> statefulSources = new ConcurrentHashMap<>();
 
-    record Fixed(List<InstanceKey> hosts) implements HostSource {
+    record StaticHosts(List<InstanceKey> hosts) implements HostSource {
         @Override
         public HostList fetch(Duration deadline) {
             return HostList.of(hosts);
@@ -42,10 +44,10 @@ public final class HostSources implements AutoCloseable {
         this.fetcher = new HttpFetcher(vertx);
     }
 
-    /** The source for these settings; nothing is asked yet. */
+    /** Returns the host source for these settings, without fetching any hosts yet. */
     public HostSource of(SourceSettings settings) {
         return switch (settings) {
-            case SourceSettings.Static fixed -> new Fixed(fixed.hosts());
+            case SourceSettings.Static fixed -> new StaticHosts(fixed.hosts());
             case SourceSettings.HaProxy proxy ->
                 new HaProxyHosts(
                         proxy,
@@ -55,15 +57,16 @@ public final class HostSources implements AutoCloseable {
                                         address, first -> new HaProxyPage(first, fetcher, moments)))
                                 .toList(),
                         moments);
-            case SourceSettings.ProxySql proxy -> remembering.computeIfAbsent(proxy, _ -> proxySql(proxy));
+            case SourceSettings.ProxySql proxy ->
+                statefulSources.computeIfAbsent(proxy, _ -> createProxySqlSource(proxy));
             case SourceSettings.Vitess vitess -> new VitessHosts(vitess, fetcher);
             case SourceSettings.Patroni patroni ->
-                remembering.computeIfAbsent(patroni, _ -> new PatroniHosts(patroni, fetcher, moments));
+                statefulSources.computeIfAbsent(patroni, _ -> new PatroniHosts(patroni, fetcher, moments));
             case SourceSettings.Dns dns -> new DnsHosts(dns, NameServers::ofSystem, moments);
         };
     }
 
-    private HostSource proxySql(SourceSettings.ProxySql proxy) {
+    private HostSource createProxySqlSource(SourceSettings.ProxySql proxy) {
         return new ProxySqlHosts(
                 proxy,
                 proxy.addresses().stream()
@@ -73,7 +76,7 @@ public final class HostSources implements AutoCloseable {
                 moments);
     }
 
-    /** Closes what the sources hold; idempotent. */
+    /** Closes the HTTP client that the host sources share. Idempotent. */
     @Override
     public void close() {
         fetcher.close();

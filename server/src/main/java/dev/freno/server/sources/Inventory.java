@@ -21,17 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the hosts of all stores up to date: each is asked for at once after the start, then every ten seconds, give or
- * take one, so that sources are not all asked at the same time. Stores do not wait for each other.
+ * Keeps the host lists of all stores up to date. Each host source is fetched at startup, and then every 9 to 11
+ * seconds; the jitter spreads the fetches over time. A slow source does not delay other stores.
  *
- * <p>Thread-safe. Sources are asked on threads that may block; all else, and the calls of the listener, happens on one thread of its
- * own, which never does.
+ * <p>Thread-safe. Fetches run on a pool of threads that may block. All other work, including calls to listeners, runs
+ * on one inventory thread, which never blocks.
  */
 public final class Inventory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /** How many sources may be asked at the same time; the others wait for the next tick. */
+    /** The maximum number of concurrent host list fetches. Further fetches wait for the next tick. */
     static final int MAX_FETCHES = 500;
 
     private static final int IDLE_SECONDS = 15;
@@ -39,32 +39,35 @@ public final class Inventory implements AutoCloseable {
     private final Worker thread;
     private final ExecutorService fetching;
 
-    /** Confined to the thread. */
+    /** The inventories of all watched stores. Accessed only on the inventory thread. */
     private final Set<StoreInventory> stores = new LinkedHashSet<>();
 
-    private final StoreInventory.Parts parts;
+    private final StoreInventory.SharedContext context;
     private final Moments moments;
 
-    /** Of no store yet; nothing is asked before {@link #start}. */
+    /** Creates an inventory without stores. No hosts are fetched before {@link #start}. */
     public Inventory(Events events, Moments moments, RandomGenerator random) {
-        this(events, moments, random, new Worker("freno-inventory", moments), fetchers());
+        this(events, moments, random, new Worker("freno-inventory", moments), createFetchPool());
     }
 
     /**
-     * The same on threads of the caller, which it ends when it is closed.
+     * Creates an inventory that runs on the given threads, and shuts the threads down on {@link #close}.
      *
-     * @param thread its own one
-     * @param fetching may block
+     * @param thread the inventory thread, which never blocks
+     * @param fetching runs the fetches, which may block
      */
     public Inventory(Events events, Moments moments, RandomGenerator random, Worker thread, ExecutorService fetching) {
         this.moments = moments;
         this.thread = thread;
         this.fetching = fetching;
-        this.parts = new StoreInventory.Parts(events, random, this::onThread, fetching);
+        this.context = new StoreInventory.SharedContext(events, random, this::runOnInventoryThread, fetching);
     }
 
-    /** Platform threads: two virtual ones that load the classes of gRPC can stop all virtual threads of a node. */
-    private static ExecutorService fetchers() {
+    /**
+     * Creates the fetch pool from platform threads, because two virtual threads that load gRPC's classes can block all
+     * virtual threads of the process.
+     */
+    private static ExecutorService createFetchPool() {
         return new ThreadPoolExecutor(
                 0,
                 MAX_FETCHES,
@@ -75,9 +78,9 @@ public final class Inventory implements AutoCloseable {
     }
 
     /**
-     * Keeps the hosts of one more store up to date, until {@link #forget}.
+     * Starts refreshing the host list of a store, until {@link #forget} is called.
      *
-     * @param before those that another source named until now; null for none
+     * @param before the store's inventory from before a reload changed its host source, or null
      */
     public StoreInventory watch(
             StoreKey store,
@@ -85,48 +88,48 @@ public final class Inventory implements AutoCloseable {
             HostContact user,
             Consumer<List<InstanceKey>> listener,
             @Nullable StoreInventory before) {
-        StoreInventory watched = new StoreInventory(store, source, parts);
-        watched.add(store, user, guarded(listener));
-        onThread(() -> {
+        StoreInventory watched = new StoreInventory(store, source, context);
+        watched.add(store, user, withFailureLogging(listener));
+        runOnInventoryThread(() -> {
             stores.add(watched);
             if (before != null) {
-                watched.succeed(before);
+                watched.inheritFrom(before);
             }
         });
         return watched;
     }
 
-    /** One more store has the same hosts from now on, until {@link #forget}. Their source is asked at once. */
+    /** Subscribes another store to an existing host list until {@link #forget}, and refreshes the list at once. */
     public void share(StoreInventory watched, StoreKey store, HostContact user, Consumer<List<InstanceKey>> listener) {
-        onThread(() -> {
-            watched.add(store, user, guarded(listener));
+        runOnInventoryThread(() -> {
+            watched.add(store, user, withFailureLogging(listener));
             watched.refreshSoon();
         });
     }
 
-    /** A store has these hosts no more. Returns at once; its listener may still be called once. */
+    /** Unsubscribes a store from a host list. Returns at once, so the store's listener may be called once more. */
     public void forget(StoreInventory watched, HostContact user) {
-        onThread(() -> {
+        runOnInventoryThread(() -> {
             if (watched.remove(user)) {
                 stores.remove(watched);
             }
         });
     }
 
-    /** Asks all sources now, and again and again until {@link #close}. To be called once. */
+    /** Fetches from all host sources now, and periodically until {@link #close}. Call this method only once. */
     public void start() {
         thread.repeat(() -> TICK, this::tick);
     }
 
-    /** Asks all sources as soon as possible, as a node does that becomes leader. Returns at once. */
+    /** Schedules an immediate fetch from all host sources, for example when this node becomes the leader. */
     public void refreshNow() {
-        onThread(() -> {
+        runOnInventoryThread(() -> {
             stores.forEach(StoreInventory::refreshSoon);
             tick();
         });
     }
 
-    /** Ends it; idempotent. Answers that come later are dropped. */
+    /** Stops refreshing host lists, and discards the results of running fetches. Idempotent. */
     @Override
     public void close() {
         thread.close(Duration.ZERO);
@@ -135,22 +138,22 @@ public final class Inventory implements AutoCloseable {
 
     private void tick() {
         long now = moments.now().nanos();
-        // Whose source was asked longest ago comes first: places are few, and sources that hang have them for long.
+        // Start with the source that was fetched longest ago, because hung sources can occupy most fetch threads.
         stores.stream()
                 .sorted(Comparator.comparingLong(StoreInventory::askedNanos))
-                .forEach(store -> guard(() -> store.tick(now)));
+                .forEach(store -> runLoggingFailures(() -> store.tick(now)));
     }
 
-    private void onThread(Runnable task) {
+    private void runOnInventoryThread(Runnable task) {
         thread.executeAfter(Duration.ZERO, task);
     }
 
-    private static Consumer<List<InstanceKey>> guarded(Consumer<List<InstanceKey>> listener) {
-        return hosts -> guard(() -> listener.accept(hosts));
+    private static Consumer<List<InstanceKey>> withFailureLogging(Consumer<List<InstanceKey>> listener) {
+        return hosts -> runLoggingFailures(() -> listener.accept(hosts));
     }
 
-    /** A bug in one listener or source, or a moment without memory, must not end the refresh of all for ever. */
-    private static void guard(Runnable task) {
+    /** Logs any failure of the task, so that a bug or an OutOfMemoryError cannot stop the refresh of all stores. */
+    private static void runLoggingFailures(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {

@@ -14,20 +14,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Which name servers the system asks, and how it completes short names, as {@code /etc/resolv.conf} tells.
+ * The system's DNS resolver settings from {@code /etc/resolv.conf}.
  *
- * @param addresses in the order in which they are asked, one or more
- * @param searchDomains what a short name is completed by, without dots at their ends
- * @param ndots a name with so many dots or more is tried as it is before it is completed, 0 to 15
+ * @param addresses the name servers in query order, at least one
+ * @param searchDomains the domains that are appended to a short name, without trailing dots
+ * @param ndots a name with at least this many dots (0 to 15) is tried unchanged before the search domains are appended
  */
 record NameServers(List<InetSocketAddress> addresses, List<String> searchDomains, int ndots) {
-    /** The most servers that are used, as in the C library. */
+    /** The maximum number of name servers taken from resolv.conf, as in the C library. */
     static final int MAX_SERVERS = 3;
 
-    /** The most search domains that are used. */
+    /** The maximum number of search domains taken from resolv.conf. */
     static final int MAX_SEARCH_DOMAINS = 32;
 
-    /** How much of the file is read. */
+    /** The maximum number of bytes read from resolv.conf. */
     static final int MAX_BYTES = 64 << 10;
 
     private static final Path SYSTEM = Path.of("/etc/resolv.conf");
@@ -46,7 +46,7 @@ record NameServers(List<InetSocketAddress> addresses, List<String> searchDomains
         }
     }
 
-    /** What the system's file says now. Blocks for as long as the file system does. */
+    /** Reads the current /etc/resolv.conf, or uses the defaults if the file is missing. Blocks on file I/O. */
     static NameServers ofSystem() throws IOException {
         try (InputStream file = Files.newInputStream(SYSTEM)) {
             return parse(new String(file.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
@@ -55,7 +55,7 @@ record NameServers(List<InetSocketAddress> addresses, List<String> searchDomains
         }
     }
 
-    /** Reads the file's text as the C library does: lines that it does not understand say nothing. */
+    /** Parses the text of resolv.conf. Unknown and invalid lines are ignored, as in the C library. */
     static NameServers parse(String text) {
         List<InetSocketAddress> addresses = new ArrayList<>();
         List<String> search = List.of();
@@ -63,9 +63,9 @@ record NameServers(List<InetSocketAddress> addresses, List<String> searchDomains
         for (String line : text.lines().toList()) {
             String[] words = line.strip().split("\\s+");
             switch (words[0]) {
-                case "nameserver" -> words(words).limit(1).forEach(word -> addAddress(addresses, word));
-                case "search", "domain" -> search = domains(words);
-                case "options" -> ndots = ndots(words, ndots);
+                case "nameserver" -> argumentsOf(words).limit(1).forEach(word -> addAddress(addresses, word));
+                case "search", "domain" -> search = parseSearchDomains(words);
+                case "options" -> ndots = parseNdots(words, ndots);
                 default -> {}
             }
         }
@@ -75,7 +75,7 @@ record NameServers(List<InetSocketAddress> addresses, List<String> searchDomains
         return new NameServers(addresses.subList(0, Math.min(MAX_SERVERS, addresses.size())), search, ndots);
     }
 
-    private static Stream<String> words(String... words) {
+    private static Stream<String> argumentsOf(String... words) {
         return Stream.of(words).skip(1);
     }
 
@@ -83,39 +83,40 @@ record NameServers(List<InetSocketAddress> addresses, List<String> searchDomains
         try {
             addresses.add(new InetSocketAddress(InetAddress.ofLiteral(text), PORT));
         } catch (IllegalArgumentException noAddress) {
-            // Like the C library: another line may hold one.
+            // Ignore an invalid nameserver line, as the C library does. Another line may have a valid address.
         }
     }
 
-    private static List<String> domains(String... words) {
-        return words(words)
+    private static List<String> parseSearchDomains(String... words) {
+        return argumentsOf(words)
                 .map(word -> word.replaceFirst("\\.$", ""))
                 .filter(word -> NAME.matcher(word).matches())
                 .limit(MAX_SEARCH_DOMAINS)
                 .toList();
     }
 
-    private static int ndots(String[] words, int before) {
-        return words(words)
+    private static int parseNdots(String[] words, int before) {
+        return argumentsOf(words)
                 .map(NDOTS::matcher)
                 .filter(option -> option.matches())
                 .map(option -> Math.min(MAX_NDOTS, Integer.parseInt(option.group(1))))
                 .reduce(before, (one, next) -> next);
     }
 
-    /** All of them, as an operator knows them. */
+    /** Lists the addresses of all name servers, for error messages. */
     String describe() {
         return "name server "
-                + String.join(", ", addresses.stream().map(NameServers::text).toList());
+                + String.join(
+                        ", ", addresses.stream().map(NameServers::formatAddress).toList());
     }
 
-    /** A server, as an operator knows it. */
-    static String text(InetSocketAddress server) {
+    /** Formats the address of a name server as host:port, with brackets around an IPv6 address. */
+    static String formatAddress(InetSocketAddress server) {
         String host = server.getAddress().getHostAddress();
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + server.getPort();
     }
 
-    /** The full names, each with a dot at its end, to be asked for one after the other until one exists. */
+    /** Returns the fully qualified names to try for a name, in order, using the search domains and ndots. */
     List<String> candidates(String name) {
         if (name.endsWith(".")) {
             return List.of(name);

@@ -21,62 +21,66 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The members of a PostgreSQL cluster, as any of them lists them at {@code GET /cluster} of Patroni's REST API. Neither their roles
- * nor their states matter: each server says itself what it is, and one that is down has to be seen as one that fails. Thread-safe.
+ * Discovers the members of a PostgreSQL cluster with {@code GET /cluster} of Patroni's REST API. Members are listed
+ * whether they are primary or standby, running or stopped: freno's probes determine the role of each server, and a
+ * server that is down must show up as a failure. Thread-safe.
  */
 final class PatroniHosts implements HostSource {
-    /** The largest answer that is taken; a member has about 300 bytes. */
+    /** The size limit of a Patroni response. Each cluster member takes about 300 bytes. */
     static final int MAX_BODY_BYTES = 1 << 20;
 
-    /** For how long a member counts that is no longer named, after its server last took a connection: it may be restarting. */
+    /**
+     * The grace period for a member that Patroni no longer lists, measured from the last TCP connection that its server
+     * accepted. The member still counts during this time, because the server may be restarting.
+     */
     static final Duration RESTART = Duration.ofSeconds(30);
 
-    /** After so long without a connection it is forgotten. */
+    /** A member is forgotten when Patroni has not listed it and its server has been unreachable for this long. */
     static final Duration MEMORY = Duration.ofHours(1);
 
     private static final Duration CONNECT_LIMIT = Duration.ofMillis(500);
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(1);
 
-    /** No more members than this are tried: each may take as long. */
+    /** The maximum number of unlisted members to test per fetch, because each TCP connect may run into its timeout. */
     private static final int MAX_TRIED = 4;
 
     private static final int OK = 200;
 
-    /** Those who serve reads, unless their tags say otherwise. Any other role is that of a leader. */
+    /** The Patroni roles of standbys, which serve reads unless tagged noloadbalance. Any other role is a leader. */
     private static final Set<String> REPLICAS = Set.of("replica", "sync_standby", "quorum_standby");
 
     private final SourceSettings.Patroni settings;
     private final HttpFetcher fetcher;
-    private final Alternatives<Api> apis;
+    private final Alternatives<ApiEndpoint> apis;
     private final Moments moments;
 
-    /** The latest servers of members, by the members' names. */
-    private final Map<String, Member> known = new HashMap<>();
+    /** The last known server of each cluster member, by Patroni member name. */
+    private final Map<String, RememberedMember> rememberedMembers = new HashMap<>();
 
-    /** Members that did not count when Patroni last named them, because of their tags. */
-    private final Set<String> leftOut = new HashSet<>();
+    /** The names of members that were excluded when Patroni last listed them, for example by the noloadbalance tag. */
+    private final Set<String> excludedNames = new HashSet<>();
 
     /**
-     * A member that counted.
+     * A cluster member that is remembered in case Patroni stops listing it.
      *
-     * @param seenNanos when Patroni last named it, or its server last took a connection
-     * @param isUnnamed whether its server took a connection while Patroni did not name it
-     * @param wasNamed whether Patroni has named it; else the primary has, as one of its standbys
+     * @param seenNanos when Patroni last listed the member, or its server last accepted a connection
+     * @param isUnnamed whether the server accepted a connection while Patroni did not list the member
+     * @param wasNamed true if Patroni has listed the member, false if only the primary reported it as a standby
      */
-    private record Member(InstanceKey host, long seenNanos, boolean isUnnamed, boolean wasNamed) {}
+    private record RememberedMember(InstanceKey host, long seenNanos, boolean isUnnamed, boolean wasNamed) {}
 
     /**
-     * An answer.
+     * The parsed response of Patroni's {@code GET /cluster}.
      *
-     * @param counting the hosts among them that count, by the names of their members
-     * @param names those of all members
-     * @param leader where the leader's own Patroni lists its standbys; empty if that is not known
+     * @param counting the hosts that belong to the store, by member name
+     * @param names the names of all listed members
+     * @param leader the URL of the leader's Patroni API, which lists the leader's standbys, or empty if unknown
      */
     record Cluster(
             HostList hosts, Map<String, InstanceKey> counting, Set<String> names, String leader, boolean isPaused) {}
 
-    /** Shown without the account that the address may carry. */
-    private record Api(URI cluster) {
+    /** The URL of one Patroni REST API. Printed as host and port, without the credentials that the URL may contain. */
+    private record ApiEndpoint(URI cluster) {
         @Override
         public String toString() {
             String authority = cluster.getRawAuthority();
@@ -88,51 +92,52 @@ final class PatroniHosts implements HostSource {
         this.settings = settings;
         this.fetcher = fetcher;
         this.moments = moments;
-        this.apis =
-                new Alternatives<>(settings.addresses().stream().map(Api::new).toList(), moments);
+        this.apis = new Alternatives<>(
+                settings.addresses().stream().map(ApiEndpoint::new).toList(), moments);
     }
 
     @Override
     public HostList fetch(Duration deadline) throws FetchException {
-        return apis.ask(
+        return apis.fetchFromFirstAvailable(
                 (api, limit) -> {
                     HttpFetcher.Page page = fetcher.fetch(api.cluster, limit, MAX_BODY_BYTES);
                     if (page.status() != OK) {
                         throw new FetchException("HTTP status " + page.status());
                     }
-                    return withUnnamed(cluster(page.body().getBytes(), settings.port()));
+                    return addUnlistedMembers(cluster(page.body().getBytes(), settings.port()));
                 },
                 deadline);
     }
 
     /**
-     * With the members that Patroni no longer names although their servers run. Where Patroni is stopped for maintenance, readers still use the
-     * standby, and nobody knows better than the server itself whether it belongs to the cluster.
+     * Adds the members that Patroni no longer lists although their servers are running. If Patroni is stopped on a
+     * standby for maintenance, applications still read from that standby, so its lag must still be measured.
      */
-    private synchronized HostList withUnnamed(Cluster cluster) {
+    private synchronized HostList addUnlistedMembers(Cluster cluster) {
         long now = moments.now().nanos();
-        known.keySet().removeAll(cluster.names);
-        leftOut.addAll(cluster.names);
-        leftOut.removeAll(cluster.counting.keySet());
-        cluster.counting.forEach((name, host) -> known.put(name, new Member(host, now, false, true)));
-        known.values().removeIf(member -> now - member.seenNanos >= MEMORY.toNanos());
+        rememberedMembers.keySet().removeAll(cluster.names);
+        excludedNames.addAll(cluster.names);
+        excludedNames.removeAll(cluster.counting.keySet());
+        cluster.counting.forEach(
+                (name, host) -> rememberedMembers.put(name, new RememberedMember(host, now, false, true)));
+        rememberedMembers.values().removeIf(member -> now - member.seenNanos >= MEMORY.toNanos());
         if (cluster.isPaused) {
-            fedBy(cluster.leader, cluster.names).forEach((name, host) -> {
-                if (!cluster.names.contains(name) && !leftOut.contains(name)) {
-                    known.putIfAbsent(name, new Member(host, now, false, false));
+            fetchStandbysOfLeader(cluster.leader, cluster.names).forEach((name, host) -> {
+                if (!cluster.names.contains(name) && !excludedNames.contains(name)) {
+                    rememberedMembers.putIfAbsent(name, new RememberedMember(host, now, false, false));
                 }
             });
         }
         Set<InstanceKey> members = new HashSet<>();
         Set<InstanceKey> running = new HashSet<>();
         int tried = 0;
-        for (Map.Entry<String, Member> each : known.entrySet()) {
-            Member member = each.getValue();
+        for (Map.Entry<String, RememberedMember> each : rememberedMembers.entrySet()) {
+            RememberedMember member = each.getValue();
             if (cluster.names.contains(each.getKey())) {
                 continue;
             }
-            if (tried++ < MAX_TRIED && takesConnections(member.host)) {
-                member = new Member(member.host, now, true, member.wasNamed);
+            if (tried++ < MAX_TRIED && acceptsConnections(member.host)) {
+                member = new RememberedMember(member.host, now, true, member.wasNamed);
                 each.setValue(member);
             }
             if (member.isUnnamed && now - member.seenNanos < RESTART.toNanos()) {
@@ -143,11 +148,12 @@ final class PatroniHosts implements HostSource {
     }
 
     /**
-     * The standbys of the leader by their members' names, for a node that started after their Patroni was stopped; none if that is not told.
+     * Fetches the leader's standbys by member name, or an empty map on failure. A freno node that starts after Patroni
+     * was stopped on a standby can only discover that standby in this way.
      *
-     * @param members the names of those that Patroni lists
+     * @param members the names of the members that Patroni lists
      */
-    private Map<String, InstanceKey> fedBy(String leader, Set<String> members) {
+    private Map<String, InstanceKey> fetchStandbysOfLeader(String leader, Set<String> members) {
         Map<String, InstanceKey> standbys = new HashMap<>();
         if (!leader.matches("https?://[^/@?#]+/.*")) {
             return standbys;
@@ -155,7 +161,8 @@ final class PatroniHosts implements HostSource {
         try {
             HttpFetcher.Page page = fetcher.fetch(URI.create(leader), LEADER_LIMIT, MAX_BODY_BYTES);
             List<Fields> receivers = Fields.parse(page.body().getBytes()).all("replication");
-            // Logical subscribers are listed, too. All standbys log in with the account of those that Patroni knows.
+            // The replication list also contains logical subscribers. Recognize standbys by their user name, which is
+            // the same as that of the standbys that Patroni lists.
             Set<String> accounts = receivers.stream()
                     .filter(receiver -> members.contains(receiver.text("application_name")))
                     .map(receiver -> receiver.text("usename"))
@@ -163,26 +170,27 @@ final class PatroniHosts implements HostSource {
             for (Fields receiver : receivers) {
                 String address = receiver.text("client_addr");
                 boolean isStandby = accounts.isEmpty() || accounts.contains(receiver.text("usename"));
-                if (isStandby && !address.isEmpty()) { // else it is on the same machine
+                // An empty client_addr means that the standby is on the primary's machine.
+                if (isStandby && !address.isEmpty()) {
                     standbys.put(receiver.text("application_name"), new InstanceKey(address, settings.port()));
                 }
             }
         } catch (FetchException | IOException | IllegalArgumentException unknown) {
-            // It is only asked for what no other answer has.
+            // The leader's list of standbys only supplements the member list, so a failure is ignored.
         }
         return standbys;
     }
 
-    private static boolean takesConnections(InstanceKey host) {
+    private static boolean acceptsConnections(InstanceKey host) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host.host(), host.port()), (int) CONNECT_LIMIT.toMillis());
             return true;
-        } catch (IOException silent) {
+        } catch (IOException unreachable) {
             return false;
         }
     }
 
-    /** @param port of members that tell none */
+    /** Parses the response of Patroni's {@code GET /cluster}, using {@code port} for members that report no port. */
     static Cluster cluster(byte[] answer, int port) throws FetchException {
         Fields cluster;
         try {
@@ -196,7 +204,7 @@ final class PatroniHosts implements HostSource {
         Set<InstanceKey> hosts = new HashSet<>();
         Map<InstanceKey, String> unsure = new HashMap<>();
         Set<InstanceKey> removed = new HashSet<>();
-        Set<String> nowhere = new HashSet<>();
+        Set<String> namesWithoutHost = new HashSet<>();
         String leader = "";
         for (Object each : members) {
             if (!(each instanceof Fields member)) {
@@ -209,8 +217,8 @@ final class PatroniHosts implements HostSource {
                     && !member.text("api_url").isEmpty()) {
                 leader = member.text("api_url");
             }
-            if (address.isEmpty()) { // which a member tells when it begins
-                nowhere.add(name);
+            if (address.isEmpty()) { // A starting member has no host yet.
+                namesWithoutHost.add(name);
                 continue;
             }
             InstanceKey host;
@@ -219,19 +227,21 @@ final class PatroniHosts implements HostSource {
             } catch (IllegalArgumentException noHost) {
                 throw new FetchException("member " + name + " is at no host: " + noHost.getMessage());
             }
-            // A tag is not there while it is false.
+            // Patroni omits tags that are false, so the presence of the key is enough.
             if (REPLICAS.contains(member.strictly("role", ""))
                     && member.fields("tags").containsKey("noloadbalance")) {
                 removed.add(host);
                 continue;
-            } else if (member.strictly("state", "").equals("creating replica")) { // which can take hours
+                // Copying the base backup can take hours.
+            } else if (member.strictly("state", "").equals("creating replica")) {
                 unsure.put(host, "creating replica");
             } else {
                 hosts.add(host);
             }
             counting.put(name, host);
         }
-        // Members register themselves, so that an empty list says more about Patroni's store than about the servers.
+        // Members register themselves, so an empty list points to a fault in Patroni's configuration store (such as
+        // etcd), not to a cluster without servers.
         if (hosts.isEmpty()) {
             throw new FetchException("no member that can be asked");
         }
@@ -240,7 +250,9 @@ final class PatroniHosts implements HostSource {
                 unsure,
                 removed,
                 Duration.ZERO,
-                nowhere.isEmpty() ? null : "members that do not tell their host yet: " + String.join(", ", nowhere));
+                namesWithoutHost.isEmpty()
+                        ? null
+                        : "members that do not tell their host yet: " + String.join(", ", namesWithoutHost));
         return new Cluster(list, counting, names, leader, cluster.flag("pause"));
     }
 
@@ -248,7 +260,7 @@ final class PatroniHosts implements HostSource {
     public String describe() {
         return "Patroni at "
                 + settings.addresses().stream()
-                        .map(address -> new Api(address).toString())
+                        .map(address -> new ApiEndpoint(address).toString())
                         .collect(Collectors.joining(", "));
     }
 }

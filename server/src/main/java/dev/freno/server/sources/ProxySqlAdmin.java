@@ -17,23 +17,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One admin interface of ProxySQL under one account, asked once for all sources that use it: it builds its whole table of servers again
- * for each question, under a lock that its own clients need. Thread-safe; blocks.
+ * Queries one ProxySQL admin interface with one account, and shares the result among all stores that use it. ProxySQL
+ * rebuilds its whole server table for each query, under a lock that its own clients need. Thread-safe; blocks.
  *
- * <p>The interface looks like MySQL and is not: it knows hardly any statement, so that the driver must send none of its own.
+ * <p>The admin interface uses the MySQL protocol but supports very few statements, so the driver must not send setup
+ * statements of its own.
  */
 final class ProxySqlAdmin {
-    /** How long a connect, a login and an answer may take each. */
+    /** The timeout for each of connecting to ProxySQL, logging in, and reading the query result. */
     static final Duration LIMIT = Duration.ofMillis(1500);
 
-    /** The largest answer that is taken: all the rows that are, with names of 100 characters. */
+    /**
+     * The size limit of ProxySQL's query result: enough for the maximum row count with host names of 100 characters.
+     */
     static final int MAX_ANSWER_BYTES = 16 << 20;
 
     private final InstanceKey address;
     private final MySqlLogin login;
     private final SharedAnswer<PoolTable> answer;
 
-    /** Where it is, who asks, and how that is protected. */
+    /** The address, credentials and TLS settings of a ProxySQL admin interface. */
     record Access(InstanceKey address, String user, Secret password, Tls tls) {}
 
     ProxySqlAdmin(Access access, Moments moments) {
@@ -43,15 +46,15 @@ final class ProxySqlAdmin {
                 LIMIT,
                 MAX_ANSWER_BYTES,
                 moments);
-        this.answer = new SharedAnswer<>("ProxySQL at " + address, limit -> table(), moments);
+        this.answer = new SharedAnswer<>("ProxySQL at " + address, limit -> queryPoolTable(), moments);
     }
 
-    /** The servers of all hostgroups. */
+    /** Returns the servers of all ProxySQL hostgroups, reusing a result from the last second if there is one. */
     SharedAnswer.DatedValue<PoolTable> ask(Duration limit) throws FetchException {
         return answer.ask(limit);
     }
 
-    private PoolTable table() throws FetchException {
+    private PoolTable queryPoolTable() throws FetchException {
         try (MySqlConnection connection = login.connectWithoutStatements(address)) {
             return new PoolTable(connection.query(PoolTable.SQL, PoolTable.MAX_ROWS));
         } catch (IOException e) {
@@ -67,11 +70,12 @@ final class ProxySqlAdmin {
     }
 
     /**
-     * The servers of all hostgroups with their statuses, as ProxySQL shows its connection pool. A row that makes no sense spoils its
-     * hostgroup: to leave it out might leave out the very host that is behind. Not changed once it is read.
+     * The servers of all hostgroups and their statuses, from ProxySQL's {@code stats_mysql_connection_pool}. A
+     * malformed row invalidates its whole hostgroup, because skipping the row could hide a lagging host. Not modified
+     * after construction.
      */
     static final class PoolTable {
-        /** No more rows than this are taken from one answer. */
+        /** The maximum number of rows accepted from ProxySQL's connection pool table. */
         static final int MAX_ROWS = 100_000;
 
         static final String SQL = "SELECT hostgroup, srv_host, srv_port, status FROM stats_mysql_connection_pool";
@@ -80,9 +84,9 @@ final class ProxySqlAdmin {
         private static final int MAX_SHOWN = 40;
 
         private final Map<Integer, Map<InstanceKey, String>> statuses = new HashMap<>();
-        private final Map<Integer, String> spoiled = new HashMap<>();
-        /** The hostgroup of each server that is not gone there. */
-        private final Map<InstanceKey, Integer> inUse = new HashMap<>();
+        private final Map<Integer, String> errorsByHostgroup = new HashMap<>();
+        /** For each server, the first hostgroup in which its status is not OFFLINE_HARD. */
+        private final Map<InstanceKey, Integer> activeHostgroups = new HashMap<>();
 
         PoolTable(Table answer) throws FetchException {
             if (answer.columns().size() != 4) {
@@ -92,33 +96,33 @@ final class ProxySqlAdmin {
                 throw new FetchException("an answer of more than " + MAX_ROWS + " rows");
             }
             for (@Nullable Object[] row : answer.rows()) {
-                int hostgroup = number(row[0]);
+                int hostgroup = parseNumber(row[0]);
                 if (hostgroup < 0) {
-                    throw new FetchException("a server of hostgroup " + shown(row[0]));
+                    throw new FetchException("a server of hostgroup " + quoteForMessage(row[0]));
                 }
                 String status = row[3] == null ? "" : row[3].toString();
                 try {
-                    InstanceKey host = new InstanceKey(row[1] == null ? "" : row[1].toString(), number(row[2]));
+                    InstanceKey host = new InstanceKey(row[1] == null ? "" : row[1].toString(), parseNumber(row[2]));
                     statuses.computeIfAbsent(hostgroup, first -> new HashMap<>())
                             .merge(host, status, (one, next) -> one.equals(GONE) ? next : one);
                     if (!status.equals(GONE)) {
-                        inUse.putIfAbsent(host, hostgroup);
+                        activeHostgroups.putIfAbsent(host, hostgroup);
                     }
                 } catch (IllegalArgumentException noServer) {
-                    spoiled.putIfAbsent(
+                    errorsByHostgroup.putIfAbsent(
                             hostgroup,
-                            "hostgroup " + hostgroup + " has no server: host " + shown(row[1]) + ", port "
-                                    + shown(row[2]));
+                            "hostgroup " + hostgroup + " has no server: host " + quoteForMessage(row[1]) + ", port "
+                                    + quoteForMessage(row[2]));
                 }
             }
         }
 
-        private static int number(@Nullable Object cell) {
+        private static int parseNumber(@Nullable Object cell) {
             return cell != null && cell.toString().matches("[0-9]{1,9}") ? Integer.parseInt(cell.toString()) : -1;
         }
 
-        /** A cell for a message: quoted, and bounded in length. */
-        private static String shown(@Nullable Object cell) {
+        /** Formats a column value for an error message, quoted and truncated. */
+        private static String quoteForMessage(@Nullable Object cell) {
             String text = String.valueOf(cell);
             return cell == null
                     ? "NULL"
@@ -126,11 +130,12 @@ final class ProxySqlAdmin {
         }
 
         /**
-         * The servers of a hostgroup and their statuses, maybe none. One that ProxySQL has moved to another hostgroup is shown as gone for a
-         * while, like one that somebody has removed; here it has the status of {@link #moved}.
+         * Returns the servers of a hostgroup with their statuses. ProxySQL temporarily shows a server that it has moved
+         * to another hostgroup as OFFLINE_HARD, like a server that an operator has removed. Such a server gets the
+         * status from {@link #moved} instead.
          */
         Map<InstanceKey, String> servers(int hostgroup) throws FetchException {
-            String why = spoiled.get(hostgroup);
+            String why = errorsByHostgroup.get(hostgroup);
             if (why != null) {
                 throw new FetchException(why);
             }
@@ -139,9 +144,9 @@ final class ProxySqlAdmin {
             return servers;
         }
 
-        /** Of a server that was in another hostgroup before, where it is now; null if it is nowhere. */
+        /** Returns the status "moved to hostgroup N" for a server that is in use in some hostgroup, otherwise null. */
         @Nullable String moved(InstanceKey host) {
-            Integer hostgroup = inUse.get(host);
+            Integer hostgroup = activeHostgroups.get(host);
             return hostgroup == null ? null : "moved to hostgroup " + hostgroup;
         }
     }

@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The servers of a ProxySQL hostgroup, by one of several admin interfaces.
- */
+/** Discovers the servers of a ProxySQL hostgroup, using the first of several admin interfaces that responds. */
 final class ProxySqlHosts implements HostSource {
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -22,11 +20,14 @@ final class ProxySqlHosts implements HostSource {
     private final Alternatives<ProxySqlAdmin> admins;
     private final Moments moments;
 
-    /** From when on a server that was in a bad state counts as back; {@link #NEVER} until it is seen online. */
-    private final Map<InstanceKey, Long> backNanos = new HashMap<>();
+    /**
+     * For each server that was offline or shunned, the time from which the server counts as recovered. The value is
+     * {@link #NEVER} until ProxySQL reports the server as ONLINE.
+     */
+    private final Map<InstanceKey, Long> recoveredAtNanos = new HashMap<>();
 
-    /** The servers of the latest answer, and those that ProxySQL has moved to another hostgroup since, perhaps because they lag. */
-    private Set<InstanceKey> known = Set.of();
+    /** The servers last seen in the hostgroup, including servers that ProxySQL has moved out, perhaps for their lag. */
+    private Set<InstanceKey> trackedServers = Set.of();
 
     ProxySqlHosts(SourceSettings.ProxySql settings, List<ProxySqlAdmin> admins, Moments moments) {
         this.settings = settings;
@@ -36,35 +37,35 @@ final class ProxySqlHosts implements HostSource {
 
     @Override
     public HostList fetch(Duration deadline) throws FetchException {
-        return admins.ask((admin, limit) -> hosts(admin.ask(limit)), deadline);
+        return admins.fetchFromFirstAvailable((admin, limit) -> hosts(admin.ask(limit)), deadline);
     }
 
     synchronized HostList hosts(SharedAnswer.DatedValue<PoolTable> table) throws FetchException {
         Map<InstanceKey, String> servers = table.value().servers(settings.hostgroup());
-        for (InstanceKey host : known) {
+        for (InstanceKey host : trackedServers) {
             String moved = table.value().moved(host);
             if (moved != null) {
                 servers.putIfAbsent(host, moved);
             }
         }
-        known = Set.copyOf(servers.keySet());
+        trackedServers = Set.copyOf(servers.keySet());
         long now = moments.now().nanos();
-        backNanos.keySet().retainAll(servers.keySet());
+        recoveredAtNanos.keySet().retainAll(servers.keySet());
         Set<InstanceKey> hosts = new HashSet<>();
         Map<InstanceKey, String> unsure = new HashMap<>();
         Set<InstanceKey> removed = new HashSet<>();
         servers.forEach((host, status) -> {
             switch (status) {
-                // Reachable and behind: just the host whose lag has to be seen.
+                // ProxySQL shuns this server for its replication lag, which is exactly the lag that freno must see.
                 case "SHUNNED_REPLICATION_LAG" -> {
-                    backNanos.remove(host);
+                    recoveredAtNanos.remove(host);
                     hosts.add(host);
                 }
-                // A dead server that is tried again is online for a moment each time.
+                // A dead server is briefly ONLINE each time ProxySQL retries it, so wait before counting it again.
                 case "ONLINE" -> {
-                    backNanos.replace(
+                    recoveredAtNanos.replace(
                             host, NEVER, now + settings.ignoreServerTtl().toNanos());
-                    if (now < backNanos.getOrDefault(host, now)) {
+                    if (now < recoveredAtNanos.getOrDefault(host, now)) {
                         unsure.put(
                                 host,
                                 "back for less than "
@@ -74,11 +75,11 @@ final class ProxySqlHosts implements HostSource {
                     }
                 }
                 case "OFFLINE_SOFT", PoolTable.GONE -> {
-                    backNanos.put(host, NEVER);
+                    recoveredAtNanos.put(host, NEVER);
                     removed.add(host);
                 }
                 default -> {
-                    backNanos.put(host, NEVER);
+                    recoveredAtNanos.put(host, NEVER);
                     unsure.put(host, status);
                 }
             }

@@ -11,50 +11,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a proxy tells of all its servers, for all stores that have some of them there. Whoever comes while it is asked, or within a
- * second after that began, gets the same answer, or the same failure. Thread-safe; blocks.
+ * Shares one proxy's server list among all stores that use the proxy. A caller that arrives during a fetch, or within a
+ * second after the fetch began, gets the same result or the same failure. Thread-safe; blocks.
  *
- * @param <T> what it tells
+ * @param <T> the parsed response of the proxy
  */
 final class SharedAnswer<T> {
-    /** For how long after it was asked for an answer is given to others, too. */
+    /** The time for which a proxy's response is reused for other stores, measured from the start of the fetch. */
     static final Duration SHARED = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedAnswer.class);
 
     private final Object proxy;
-    private final Question<T> question;
+    private final ProxyQuery<T> query;
     private final Moments moments;
     private final Outage outage = new Outage();
 
-    /** Whoever has it asks for all that wait, and may change the rest. */
-    private final ReentrantLock turn = new ReentrantLock();
+    /** The thread that holds this lock fetches for all waiting callers. The lock also guards the mutable fields. */
+    private final ReentrantLock fetchLock = new ReentrantLock();
 
     private @Nullable DatedValue<T> latest;
     private String failure = "";
     private long askedNanos;
     private long endedNanos;
 
-    /** Asks the proxy itself. */
+    /** Fetches the server list directly from the proxy, bypassing the shared result. */
     @FunctionalInterface
-    interface Question<T> {
-        T ask(Duration limit) throws FetchException;
+    interface ProxyQuery<T> {
+        T fetch(Duration limit) throws FetchException;
     }
 
-    /** @param askedNanos when it was asked for, monotonic */
+    /** A proxy's response, with the monotonic time at which the fetch began. */
     record DatedValue<T>(T value, long askedNanos) {}
 
-    /** @param proxy its text is what an operator knows it by */
-    SharedAnswer(Object proxy, Question<T> question, Moments moments) {
+    /** @param proxy identifies the proxy in log messages, through its {@code toString()} */
+    SharedAnswer(Object proxy, ProxyQuery<T> query, Moments moments) {
         this.proxy = proxy;
-        this.question = question;
+        this.query = query;
         this.moments = moments;
     }
 
     DatedValue<T> ask(Duration limit) throws FetchException {
-        long cameNanos = moments.now().nanos();
+        long arrivedNanos = moments.now().nanos();
         try {
-            if (!turn.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!fetchLock.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new FetchException("no answer within " + limit.toMillis() + " ms");
             }
         } catch (InterruptedException stopped) {
@@ -62,30 +62,30 @@ final class SharedAnswer<T> {
             throw new FetchException("closed");
         }
         try {
-            boolean isKnown = latest != null || !failure.isEmpty();
-            if (!isKnown || (cameNanos > endedNanos && cameNanos - askedNanos >= SHARED.toNanos())) {
-                askAnew(limit);
+            boolean hasResult = latest != null || !failure.isEmpty();
+            if (!hasResult || (arrivedNanos > endedNanos && arrivedNanos - askedNanos >= SHARED.toNanos())) {
+                refresh(limit);
             }
             if (latest == null) {
                 throw new FetchException(failure);
             }
             return latest;
         } finally {
-            turn.unlock();
+            fetchLock.unlock();
         }
     }
 
-    private void askAnew(Duration limit) {
+    private void refresh(Duration limit) {
         askedNanos = moments.now().nanos();
         try {
-            latest = new DatedValue<>(question.ask(limit), askedNanos);
+            latest = new DatedValue<>(query.fetch(limit), askedNanos);
             if (outage.ends()) {
                 LOG.info("{} tells its servers again", proxy);
             }
         } catch (FetchException failed) {
             latest = null;
             failure = String.valueOf(failed.getMessage());
-            // Whoever is interrupted is being closed.
+            // An interrupt means that freno is shutting down, so do not log the failure as an outage.
             if (!Thread.currentThread().isInterrupted() && outage.begins()) {
                 LOG.warn("{} does not tell its servers: {}", proxy, failure);
             }

@@ -23,54 +23,57 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statistics page of HAProxy. The format is that of section 9.1, "CSV format", of HAProxy's management guide.
+ * A parsed HAProxy statistics page, in the format of section 9.1, "CSV format", of HAProxy's management guide.
  *
- * <p>Not changed once it is read.
+ * <p>Not modified after parsing.
  */
 final class StatsPage {
-    /** A page with more rows than this is taken for an error. */
+    /** An HAProxy statistics page with more rows than this is rejected. */
     static final int MAX_ROWS = 100_000;
 
-    /** The longest field; HAProxy's own are below a few hundred characters. */
+    /** The length limit of a CSV field. The fields that HAProxy writes have at most a few hundred characters. */
     static final int MAX_FIELD_CHARS = 64 * 1024;
 
     private static final int MAX_POOLS_NAMED = 5;
     private static final int MAX_SHOWN = 60;
     private static final String SERVER_TYPE = "2";
 
-    /** An agent drains a replica because it lags, and a server whose name HAProxy cannot look up may be as it was. */
-    private static final Set<String> NOBODYS_DECISION = Set.of("DRAIN (agent)", "MAINT (resolution)");
+    /**
+     * HAProxy statuses that no operator has set. An agent check may drain a replica because it lags, and a server whose
+     * name HAProxy cannot resolve may still be running.
+     */
+    private static final Set<String> AUTOMATIC_STATUSES = Set.of("DRAIN (agent)", "MAINT (resolution)");
 
-    /** Of a server that tracks another one, which may be of another pool. */
+    /** Matches the status of an HAProxy server that tracks another server, and captures that server's pool and name. */
     private static final Pattern TRACKING = Pattern.compile("MAINT \\(via ([^/]+)/(.+)\\)");
 
-    private final Map<String, List<Server>> pools = new LinkedHashMap<>();
+    private final Map<String, List<ServerRow>> pools = new LinkedHashMap<>();
     private final Set<String> frontends = new HashSet<>();
-    /** Pools with the row that HAProxy ends each with. */
-    private final Set<String> ended = new HashSet<>();
+    /** The pools whose closing BACKEND row was read, which shows that their server list is not truncated. */
+    private final Set<String> completePools = new HashSet<>();
 
-    /** A row; the address is empty where the page has none. */
-    private record Server(String name, String status, String address) {}
+    /** One server row of the HAProxy statistics page. The address is empty if the page does not show addresses. */
+    private record ServerRow(String name, String status, String address) {}
 
     private StatsPage() {}
 
     /**
-     * Reads a page.
+     * Parses the CSV of an HAProxy statistics page.
      *
-     * @throws FetchException if it is not a whole page
+     * @throws FetchException if the page is malformed or truncated
      */
     static StatsPage parse(byte[] body) throws FetchException {
         try (CsvReader<CsvRecord> csv = CsvReader.builder()
                 .allowExtraFields(true)
                 .maxBufferSize(MAX_FIELD_CHARS)
                 .ofCsvRecord(new ByteArrayInputStream(body), StandardCharsets.UTF_8)) {
-            return read(csv.iterator(), body.length > 0 && body[body.length - 1] == '\n');
+            return parseRows(csv.iterator(), body.length > 0 && body[body.length - 1] == '\n');
         } catch (CsvParseException | IOException | UncheckedIOException broken) {
             throw new FetchException("the page is cut short, or no CSV: " + broken.getMessage());
         }
     }
 
-    private static StatsPage read(Iterator<CsvRecord> rows, boolean endsWithItsLine) throws FetchException {
+    private static StatsPage parseRows(Iterator<CsvRecord> rows, boolean endsWithNewline) throws FetchException {
         List<String> columns = rows.hasNext()
                 ? rows.next().getFields().stream()
                         .map(column -> column.replaceFirst("^#", "").strip())
@@ -88,9 +91,9 @@ final class StatsPage {
         if (!rows.hasNext()) {
             throw new FetchException("the page has a first line and nothing else");
         }
-        // What has a column for the type comes from HAProxy, which ends each row with its line, and each pool with a
-        // row of its own.
-        if (type >= 0 && !endsWithItsLine) {
+        // A page with a "type" column comes from a real HAProxy, which ends each row with a newline and each pool with
+        // a BACKEND row. Only such a page can be checked for truncation.
+        if (type >= 0 && !endsWithNewline) {
             throw new FetchException("the page is cut short in its last line");
         }
         StatsPage page = new StatsPage();
@@ -103,14 +106,14 @@ final class StatsPage {
             switch (row.getField(server)) {
                 case "FRONTEND" -> page.frontends.add(name);
                 case "BACKEND" -> {
-                    page.ended.add(name);
+                    page.completePools.add(name);
                     page.pools.computeIfAbsent(name, first -> new ArrayList<>());
                 }
                 default -> {
                     if (type < 0 || row.getField(type).equals(SERVER_TYPE)) {
                         page.pools
                                 .computeIfAbsent(name, first -> new ArrayList<>())
-                                .add(new Server(
+                                .add(new ServerRow(
                                         row.getField(server),
                                         row.getField(status).strip(),
                                         address < 0 ? "" : row.getField(address)));
@@ -119,101 +122,109 @@ final class StatsPage {
             }
         }
         if (type < 0) {
-            page.ended.addAll(page.pools.keySet());
+            page.completePools.addAll(page.pools.keySet());
         }
         return page;
     }
 
     /**
-     * The hosts of a pool.
+     * Returns the hosts of an HAProxy pool.
      *
-     * @param port of those whose name does not end in a port; null where the column of addresses counts, and not the names
-     * @throws FetchException if they cannot be told for certain. A server that names no host is not left out: what it is behind by
-     *     would then count for nothing
+     * @param port the port for server names that do not end in a port, or null to use the address column instead of
+     *     names
+     * @throws FetchException if the hosts cannot be determined with certainty. An active server without a valid host is
+     *     an error, because skipping the server would hide its lag
      */
     HostList hosts(String pool, @Nullable Integer port) throws FetchException {
-        List<Server> servers = pools.get(pool);
+        List<ServerRow> servers = pools.get(pool);
         if (servers == null) {
             throw new FetchException((frontends.contains(pool) ? "pool " + pool + " is a frontend" : "no pool " + pool)
-                    + "; pools on the page: " + named());
+                    + "; pools on the page: " + listPoolNames());
         }
-        if (!ended.contains(pool)) {
+        if (!completePools.contains(pool)) {
             throw new FetchException("pool " + pool + " is cut short on the page");
         }
         Set<InstanceKey> hosts = new HashSet<>();
         Map<InstanceKey, String> unsure = new HashMap<>();
         Set<InstanceKey> removed = new HashSet<>();
         String warning = null;
-        for (Server server : servers) {
-            // What HAProxy thinks of a server's health is no reason to look away: UP 2/3 is up, and DOWN counts as
-            // well.
-            boolean isThere = server.status.matches("(UP|DOWN)( .*)?|no check");
-            InstanceKey host = host(server, port);
+        for (ServerRow server : servers) {
+            // HAProxy's health checks do not exclude a server from probing: "UP 2/3" and "DOWN" both count.
+            boolean isInService = server.status.matches("(UP|DOWN)( .*)?|no check");
+            InstanceKey host = parseHost(server, port);
             if (host == null) {
-                if (isThere) {
-                    throw new FetchException("server '" + shown(server.name) + "' of pool " + pool + why(server, port));
+                if (isInService) {
+                    throw new FetchException("server '" + truncate(server.name) + "' of pool " + pool
+                            + explainInvalidHost(server, port));
                 }
-            } else if (isThere) {
+            } else if (isInService) {
                 hosts.add(host);
-                warning = warning == null && port != null ? otherPort(server, host) : warning;
-            } else if (isDecision(server.status)) {
+                warning = warning == null && port != null ? warnIfPortDiffers(server, host) : warning;
+            } else if (isDisabledByOperator(server.status)) {
                 removed.add(host);
             } else {
-                unsure.put(host, shown(server.status));
+                unsure.put(host, truncate(server.status));
             }
         }
         return new HostList(hosts, unsure, removed, Duration.ZERO, warning);
     }
 
-    /** Whether somebody has taken a server out. One that tracks another server is out for the reason of that one. */
-    private boolean isDecision(String status) {
+    /**
+     * Returns whether an HAProxy status means that an operator took the server out of service. For a server that tracks
+     * another server, the status of the tracked server decides.
+     */
+    private boolean isDisabledByOperator(String status) {
         Matcher tracking = TRACKING.matcher(status);
         if (tracking.matches()) {
             return pools.getOrDefault(tracking.group(1), List.of()).stream()
                     .filter(server -> server.name.equals(tracking.group(2)))
-                    .anyMatch(server -> !TRACKING.matcher(server.status).matches() && isDecision(server.status));
+                    .anyMatch(server ->
+                            !TRACKING.matcher(server.status).matches() && isDisabledByOperator(server.status));
         }
-        return status.matches("(MAINT|DRAIN|NOLB)( .*)?") && !NOBODYS_DECISION.contains(status);
+        return status.matches("(MAINT|DRAIN|NOLB)( .*)?") && !AUTOMATIC_STATUSES.contains(status);
     }
 
-    private String named() {
+    private String listPoolNames() {
         List<String> names = pools.keySet().stream().limit(MAX_POOLS_NAMED).toList();
-        return (names.isEmpty() ? "none" : shown(String.join(", ", names)))
+        return (names.isEmpty() ? "none" : truncate(String.join(", ", names)))
                 + (pools.size() > names.size() ? ", …" : "");
     }
 
-    private static @Nullable InstanceKey host(Server server, @Nullable Integer port) {
+    private static @Nullable InstanceKey parseHost(ServerRow server, @Nullable Integer port) {
         try {
             InstanceKey host =
                     port == null ? InstanceKey.parse(server.address, 0) : InstanceKey.parse(server.name, port);
-            boolean isAnywhere = port == null
+            boolean isWildcard = port == null
                     && (host.host().equals("0.0.0.0") || host.host().equals("::"));
-            return isAnywhere ? null : host;
+            return isWildcard ? null : host;
         } catch (IllegalArgumentException none) {
             return null;
         }
     }
 
-    /** A name may look like a host and be only a label; null where nothing speaks for that. */
-    private static @Nullable String otherPort(Server server, InstanceKey host) {
-        InstanceKey address = host(server, null);
+    /**
+     * Returns a warning if the port derived from a server's name differs from the port that HAProxy connects to, which
+     * suggests that the name is only a label. Otherwise returns null.
+     */
+    private static @Nullable String warnIfPortDiffers(ServerRow server, InstanceKey host) {
+        InstanceKey address = parseHost(server, null);
         return address == null || address.port() == host.port()
                 ? null
-                : "server " + shown(server.name) + " is asked at " + host + ", and HAProxy has it at " + address
+                : "server " + truncate(server.name) + " is asked at " + host + ", and HAProxy has it at " + address
                         + ": if its name is only a label, set UseServerAddress";
     }
 
-    private static String why(Server server, @Nullable Integer port) {
+    private static String explainInvalidHost(ServerRow server, @Nullable Integer port) {
         if (port == null) {
             return server.address.isBlank()
                     ? " has no address on the page: HAProxy shows them with 'stats show-legends'"
-                    : " has no address that can be asked: '" + shown(server.address) + "'";
+                    : " has no address that can be asked: '" + truncate(server.address) + "'";
         }
         return " is not a host name or address, and the hosts of a store are the names of the servers"
                 + (server.address.isBlank() ? "" : "; their addresses are on the page: UseServerAddress");
     }
 
-    private static String shown(String text) {
+    private static String truncate(String text) {
         return text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
     }
 }

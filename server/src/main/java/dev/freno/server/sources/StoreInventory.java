@@ -22,122 +22,123 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hosts of one store, and when to ask for them again. Confined to one thread, on which {@link #tick} is called; fetches run on
- * others, one at a time, and what comes of them is told on this one.
+ * Holds the host list of one store, and schedules its refreshes. Confined to the inventory thread, which calls
+ * {@link #tick}. Fetches run on other threads, one at a time, and hand their results back to the inventory thread.
  *
- * <p>A failure changes no hosts, until they are {@link #MAX_AGE} old: then they prove nothing any more, and the store has none.
- * Until the first success the source is asked every second.
+ * <p>While fetches fail, the store keeps its hosts until the list is {@link #MAX_AGE} old, and then has no hosts. Until
+ * the first success, the fetch is retried every second.
  */
 public final class StoreInventory {
     static final Duration REFRESH = Duration.ofSeconds(10);
     static final Duration FIRST_RETRY = Duration.ofSeconds(1);
 
-    /** The same while a host has fallen silent: when another one has taken over, its source knows that. */
+    /** The shorter refresh interval while a host is unreachable, so that a failover is discovered quickly. */
     static final Duration HASTENED = Duration.ofSeconds(2);
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration REACHABILITY_INTERVAL = Duration.ofSeconds(1);
 
-    /** For how long hosts count that nobody confirms: who has joined since then is not known. */
+    /** The time after which a host list that cannot be refreshed is discarded, because new hosts may be missing. */
     static final Duration MAX_AGE = Duration.ofMinutes(60);
 
-    /** How often it is told that a source fails for another reason than before. */
+    /** The minimum time between two events about a failing host source whose error message keeps changing. */
     static final Duration NEXT_REASON = Duration.ofMinutes(1);
 
-    /** More hosts than this from one source are taken for an error of the source. */
+    /** A host list with more hosts than this is rejected as an error of the host source. */
     static final int MAX_HOSTS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreInventory.class);
     private static final double JITTER = 0.1;
 
     private final HostSource source;
-    private final Parts parts;
+    private final SharedContext context;
     private final boolean isFixed;
 
-    /** What events call it: its name may change with a reload. */
+    /** The store name used in events. A configuration reload may rename the store. */
     private StoreKey store;
-    /** Who has these hosts, and how it hears of them: until the store of a new configuration is served, there are two. */
+    /** The stores that use this host list, with their listeners. During a reload, the old and new store both do. */
     private final Map<HostContact, Consumer<List<InstanceKey>>> users = new LinkedHashMap<>();
-    /** Who asked the hosts that another source named before a reload. */
+    /** The stores that were probing the hosts before a reload replaced the host source. */
     private Set<HostContact> formerUsers = Set.of();
 
-    private final HostContact contact = new Contact();
+    private final HostContact contact = new CombinedContact();
 
     private @Nullable StoreMembers members;
     private @Nullable Long confirmedNanos;
     private @Nullable String warning;
     private @Nullable String failure;
-    /** What people were last told. */
-    private @Nullable List<InstanceKey> told;
+    /** The host list that events last reported to operators, or null before the first report. */
+    private @Nullable List<InstanceKey> reportedHosts;
 
-    /** What its users have; null before they have heard of any hosts. */
-    private @Nullable List<InstanceKey> known;
+    /** The host list last passed to the listeners, or null before the first list. */
+    private @Nullable List<InstanceKey> deliveredHosts;
 
-    private Set<InstanceKey> toldKept = Set.of();
+    private Set<InstanceKey> reportedKeptHosts = Set.of();
 
     private volatile InventoryState state;
-    /** When time last passed. */
+    /** The monotonic time of the latest tick. */
     private long nowNanos;
 
-    private long lookedNanos;
+    private long reachabilityCheckedNanos;
 
     private boolean isFetching;
     private boolean isLate;
     private long askedNanos = Long.MIN_VALUE / 2;
     private long nextFetchNanos;
-    private @Nullable String toldFailure;
-    private long toldFailureNanos;
+    private @Nullable String reportedFailure;
+    private long reportedFailureNanos;
 
     /**
-     * What all inventories share.
+     * The event publisher, random generator and executors that the inventories of all stores share.
      *
-     * @param own the thread that they are confined to
-     * @param fetching threads that may block; refuses a task if there are too many
+     * @param own runs tasks on the inventory thread
+     * @param fetching runs fetches, which may block, and rejects a task when all threads are busy
      */
-    record Parts(Events events, RandomGenerator random, Executor own, Executor fetching) {}
+    record SharedContext(Events events, RandomGenerator random, Executor own, Executor fetching) {}
 
-    /** Of a store that nobody has yet. */
-    StoreInventory(StoreKey store, HostSource source, Parts parts) {
+    /** Creates the inventory of a store, without any listeners yet. */
+    StoreInventory(StoreKey store, HostSource source, SharedContext context) {
         this.store = store;
         this.source = source;
-        this.parts = parts;
-        this.isFixed = source instanceof HostSources.Fixed;
+        this.context = context;
+        this.isFixed = source instanceof HostSources.StaticHosts;
         this.state = new InventoryState(source.describe(), 0, null, null, null);
     }
 
-    /** The newest state; any thread. */
+    /** Returns the latest status of host discovery for this store. May be called from any thread. */
     public InventoryState state() {
         return state;
     }
 
     /**
-     * One more has these hosts from now on.
+     * Subscribes a store to this host list.
      *
-     * @param user what it knows of the hosts themselves
-     * @param listener given all hosts, without duplicates and in their order, when they are known and when they change; called on the
-     *     inventory's thread, must not block
+     * @param user provides the results of the store's probes
+     * @param listener receives the sorted, distinct hosts when they are first known and whenever they change. Called on
+     *     the inventory thread, and must not block
      */
     void add(StoreKey name, HostContact user, Consumer<List<InstanceKey>> listener) {
         store = name;
-        toldFailure = null; // after a reload people hear again of a source that still fails
+        reportedFailure = null; // After a reload, report a host source that is still failing once more.
         users.put(user, listener);
-        if (known != null) {
-            listener.accept(known);
+        if (deliveredHosts != null) {
+            listener.accept(deliveredHosts);
         }
     }
 
-    /** This one no longer has them. Returns whether nobody has. */
+    /** Unsubscribes a store from this host list, and returns whether no subscribers are left. */
     boolean remove(HostContact user) {
         users.remove(user);
         return users.isEmpty();
     }
 
     /**
-     * Begins with the hosts that another source named, which may still be asked. One that it has just left out is kept then as if nothing had been reloaded, unless
-     * a person has listed the hosts. Before the first tick.
+     * Inherits the hosts from the inventory that was used before a reload changed the host source. A host that the new
+     * source omits is then kept for the usual grace period, unless the new source is a static list. Must be called
+     * before the first tick.
      */
-    void succeed(StoreInventory before) {
-        told = before.told;
-        toldKept = before.toldKept;
+    void inheritFrom(StoreInventory before) {
+        reportedHosts = before.reportedHosts;
+        reportedKeptHosts = before.reportedKeptHosts;
         if (!isFixed) {
             members = before.members;
             nowNanos = before.nowNanos;
@@ -145,39 +146,39 @@ public final class StoreInventory {
         }
     }
 
-    /** When its source was last asked; long ago if it was not. */
+    /** Returns the monotonic time at which the last fetch began, or a time far in the past before the first fetch. */
     long askedNanos() {
         return askedNanos;
     }
 
-    /** Fetches if it is time, and looks after hosts that the source does not name. */
+    /** Starts a fetch if one is due, and drops unlisted hosts that have become unreachable. */
     void tick(long now) {
-        if (members != null && now - nowNanos > LOOK.toNanos()) {
-            members = members.unseenFor(now - nowNanos);
+        if (members != null && now - nowNanos > REACHABILITY_INTERVAL.toNanos()) {
+            members = members.compensateForPause(now - nowNanos);
         }
         nowNanos = now;
         if (isFetching && !isLate && nowNanos - askedNanos >= source.deadline().toNanos()) {
             isLate = true;
-            failed("no answer within " + source.deadline().toSeconds() + " s");
+            recordFailure("no answer within " + source.deadline().toSeconds() + " s");
         }
-        boolean isDoubting = members != null && !members.doubted().isEmpty();
+        boolean isDoubting = members != null && !members.unconfirmedHosts().isEmpty();
         boolean isHastened = false;
         if (members != null && !isFixed) {
-            if (nowNanos - lookedNanos >= LOOK.toNanos()) {
-                lookedNanos = nowNanos;
-                members = members.answering(contact, nowNanos);
+            if (nowNanos - reachabilityCheckedNanos >= REACHABILITY_INTERVAL.toNanos()) {
+                reachabilityCheckedNanos = nowNanos;
+                members = members.dropUnreachable(contact, nowNanos);
             }
-            isHastened = nowNanos - askedNanos >= HASTENED.toNanos() && members.isAnySilent(nowNanos);
+            isHastened = nowNanos - askedNanos >= HASTENED.toNanos() && members.isAnyRecentlyUnreachable(nowNanos);
         }
         if (!isFetching && (nowNanos >= nextFetchNanos || isHastened)) {
             fetch(nowNanos);
         }
         if (isDoubting || failure != null) {
-            update();
+            updateState();
         }
     }
 
-    /** The next tick fetches, unless an answer is awaited anyway. */
+    /** Makes the next tick fetch the host list, unless a fetch is already running. */
     void refreshSoon() {
         nextFetchNanos = Long.MIN_VALUE;
     }
@@ -187,137 +188,140 @@ public final class StoreInventory {
         isFetching = true;
         isLate = false;
         askedNanos = now;
-        // A fixed list never blocks, and thousands of stores may have one.
-        Executor thread = isFixed ? Runnable::run : parts.fetching();
+        // A static list never blocks, and thousands of stores may have one, so do not use a pool thread.
+        Executor thread = isFixed ? Runnable::run : context.fetching();
         Duration pause = confirmedNanos == null ? FIRST_RETRY : REFRESH;
         try {
-            thread.execute(() -> parts.own().execute(ask(now)));
+            thread.execute(() -> context.own().execute(runFetch(now)));
             nextFetchNanos = now
                     + (long) (pause.toNanos()
-                            * (1 - JITTER + 2 * JITTER * parts.random().nextDouble()));
+                            * (1 - JITTER + 2 * JITTER * context.random().nextDouble()));
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-            // The next tick tries again.
+            // No fetch thread is available. The next tick tries again.
             isFetching = false;
             askedNanos = lastAskedNanos;
         }
     }
 
-    /** Blocks; gives what is to be done then. */
-    private Runnable ask(long asked) {
+    /** Runs the blocking fetch, and returns the task that applies its result on the inventory thread. */
+    private Runnable runFetch(long asked) {
         try {
             HostList answer = source.fetch(source.deadline());
-            return () -> answered(answer, asked);
+            return () -> onFetchSucceeded(answer, asked);
         } catch (FetchException e) {
-            return () -> ended(String.valueOf(e.getMessage()));
+            return () -> onFetchFailed(String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
             LOG.error("{} of {} failed", source.describe(), store, e);
-            return () -> ended(e.toString());
+            return () -> onFetchFailed(e.toString());
         }
     }
 
-    private void answered(HostList answer, long asked) {
+    private void onFetchSucceeded(HostList answer, long asked) {
         int found = answer.hosts().size() + answer.unsure().size();
         if (found > MAX_HOSTS) {
-            ended(found + " hosts are more than the " + MAX_HOSTS + " that a store can have");
+            onFetchFailed(found + " hosts are more than the " + MAX_HOSTS + " that a store can have");
             return;
         }
         isFetching = false;
         if (failure != null) {
-            parts.events().publish(new Event.HostSourceIsBack(store, source.describe()));
+            context.events().publish(new Event.HostSourceIsBack(store, source.describe()));
         }
         if (confirmedNanos == null && members != null && !members.isAnyIn(answer)) {
-            // Another source than before a reload, and one of other servers.
+            // After a reload, the new host source lists none of the inherited hosts, so drop all of them.
             members = null;
         }
         members = StoreMembers.after(members, answer, nowNanos);
-        // Hosts are at least as old as the question for them: what has changed since may be missing from the answer.
+        // Date the host list from the start of the fetch, because later changes may be missing from the response.
         confirmedNanos = asked - answer.age().toNanos();
         warning = answer.warning();
         failure = null;
-        toldFailure = null;
-        update();
+        reportedFailure = null;
+        updateState();
     }
 
-    private void ended(String why) {
+    private void onFetchFailed(String why) {
         isFetching = false;
-        failed(why);
-        update();
+        recordFailure(why);
+        updateState();
     }
 
-    private void failed(String why) {
+    private void recordFailure(String why) {
         failure = why;
-        boolean isNews = toldFailure == null
-                || (!why.equals(toldFailure) && nowNanos - toldFailureNanos >= NEXT_REASON.toNanos());
-        if (isNews) {
-            toldFailure = why;
-            toldFailureNanos = nowNanos;
-            parts.events()
-                    .publish(new Event.HostSourceFails(store, source.describe(), why, told == null ? 0 : told.size()));
+        boolean shouldReport = reportedFailure == null
+                || (!why.equals(reportedFailure) && nowNanos - reportedFailureNanos >= NEXT_REASON.toNanos());
+        if (shouldReport) {
+            reportedFailure = why;
+            reportedFailureNanos = nowNanos;
+            context.events()
+                    .publish(new Event.HostSourceFails(
+                            store, source.describe(), why, reportedHosts == null ? 0 : reportedHosts.size()));
         }
     }
 
-    private void update() {
+    private void updateState() {
         Long confirmed = confirmedNanos;
         if (members == null || confirmed == null) {
             state = new InventoryState(source.describe(), 0, null, null, failure);
             return;
         }
-        members = members.answering(contact, nowNanos);
-        boolean isOld = failure != null && nowNanos - confirmed >= MAX_AGE.toNanos();
-        String why = isOld ? failure + "; for an hour, so that its hosts prove nothing any more" : failure;
-        String beside =
+        members = members.dropUnreachable(contact, nowNanos);
+        boolean isExpired = failure != null && nowNanos - confirmed >= MAX_AGE.toNanos();
+        String why = isExpired ? failure + "; for an hour, so that its hosts prove nothing any more" : failure;
+        String warnings =
                 Stream.of(warning, members.kept()).filter(text -> text != null).collect(Collectors.joining("; "));
         List<InstanceKey> hosts = List.copyOf(members.hosts());
-        state = new InventoryState(source.describe(), hosts.size(), confirmed, beside.isEmpty() ? null : beside, why);
-        tell(isOld ? List.of() : hosts, isOld ? Set.of() : members.doubted());
+        state = new InventoryState(
+                source.describe(), hosts.size(), confirmed, warnings.isEmpty() ? null : warnings, why);
+        publishHosts(isExpired ? List.of() : hosts, isExpired ? Set.of() : members.unconfirmedHosts());
     }
 
-    private void tell(List<InstanceKey> hosts, Set<InstanceKey> kept) {
-        boolean isNews = !hosts.equals(told);
-        if (isNews || !toldKept.containsAll(kept)) {
-            List<InstanceKey> before = told == null ? List.of() : told;
+    private void publishHosts(List<InstanceKey> hosts, Set<InstanceKey> kept) {
+        boolean shouldReport = !hosts.equals(reportedHosts);
+        if (shouldReport || !reportedKeptHosts.containsAll(kept)) {
+            List<InstanceKey> before = reportedHosts == null ? List.of() : reportedHosts;
             String why = members == null || kept.isEmpty() ? "" : String.valueOf(members.kept());
-            parts.events()
+            context.events()
                     .publish(new Event.HostsChanged(
-                            store, hosts.size(), without(hosts, before), without(before, hosts), why));
+                            store, hosts.size(), subtract(hosts, before), subtract(before, hosts), why));
         }
-        toldKept = Set.copyOf(kept);
-        told = hosts;
-        if (!hosts.equals(known)) {
-            known = hosts;
+        reportedKeptHosts = Set.copyOf(kept);
+        reportedHosts = hosts;
+        if (!hosts.equals(deliveredHosts)) {
+            deliveredHosts = hosts;
             users.values().forEach(listener -> listener.accept(hosts));
         }
     }
 
-    private static List<InstanceKey> without(List<InstanceKey> hosts, List<InstanceKey> others) {
-        Set<InstanceKey> known = Set.copyOf(others);
-        return hosts.stream().filter(host -> !known.contains(host)).toList();
+    private static List<InstanceKey> subtract(List<InstanceKey> hosts, List<InstanceKey> others) {
+        Set<InstanceKey> excluded = Set.copyOf(others);
+        return hosts.stream().filter(host -> !excluded.contains(host)).toList();
     }
 
-    /** What any store knows that asks these hosts. */
-    private final class Contact implements HostContact {
-        private boolean any(Predicate<HostContact> knows) {
-            return Stream.concat(users.keySet().stream(), formerUsers.stream()).anyMatch(knows);
+    /** Combines the probe results of all stores that use this host list, including the stores from before a reload. */
+    private final class CombinedContact implements HostContact {
+        private boolean anyStoreMatches(Predicate<HostContact> condition) {
+            return Stream.concat(users.keySet().stream(), formerUsers.stream()).anyMatch(condition);
         }
 
         @Override
         public boolean answers(InstanceKey host) {
-            return any(user -> user.answers(host));
+            return anyStoreMatches(user -> user.answers(host));
         }
 
         @Override
         public boolean follows(InstanceKey host) {
-            return any(user -> user.follows(host));
+            return anyStoreMatches(user -> user.follows(host));
         }
     }
 
     /**
-     * Where the hosts of a store come from, and how well that goes.
+     * The status of host discovery for one store, for reports.
      *
-     * @param hosts how many hosts the store has from it, 0 before the first success
-     * @param confirmedAtNanos when the source last gave them, monotonic nanoseconds; null before the first success
-     * @param warning what the source said beside the hosts, and who counts although it does not name them; null for nothing
-     * @param failure why the latest attempt failed, without secrets; null while none has failed since the last success
+     * @param hosts the number of hosts in the store, 0 before the first successful fetch
+     * @param confirmedAtNanos the monotonic time of the last successful fetch, or null before the first
+     * @param warning the source's warning, and the hosts that are kept although the source does not list them, or null
+     * @param failure the error of the latest fetch, without secrets, or null if no fetch has failed since the last
+     *     success
      */
     public record InventoryState(
             String source,
@@ -325,7 +329,7 @@ public final class StoreInventory {
             @Nullable Long confirmedAtNanos,
             @Nullable String warning,
             @Nullable String failure) {
-        /** Whether the latest attempt has failed. */
+        /** Returns whether the latest fetch of the host list failed. */
         public boolean isFailing() {
             return failure != null;
         }

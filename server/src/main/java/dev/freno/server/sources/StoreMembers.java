@@ -13,29 +13,36 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who belongs to a store. What is overloaded is the first to be missing from a list of healthy hosts, so that a source only
- * proposes: a host that counted goes on to count while it answers freno, until the source has made up its mind.
+ * Decides which hosts belong to a store. An overloaded host is the first to drop out of a load balancer's list of
+ * healthy hosts, yet its lag matters most. So a member that the host source stops listing is kept while it responds to
+ * probes, until the source removes it explicitly or omits it for {@link #MAX_MISSING}.
  *
- * <p>Immutable; pure.
+ * <p>Immutable, without side effects.
  *
- * @param left those that run unnamed, and no longer follow the store's primary
+ * @param left running hosts that the source does not list, and that no longer replicate from the store's primary
  */
 record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
-    /** For how long a host stays that the source does not name at all, or that runs unnamed and does not follow the store's primary. */
+    /**
+     * The time for which a host is kept after it vanishes from the host source, or after a running but unlisted host
+     * stops replicating from the store's primary.
+     */
     static final Duration MAX_MISSING = Duration.ofMinutes(5);
 
-    /** For how long a host in doubt may be silent. A single question that fails is no proof that it is dead. */
+    /**
+     * The time for which an unsure or missing host may be unreachable before it is dropped from the store. A single
+     * failed probe does not prove that the host is dead.
+     */
     static final Duration MAX_SILENT = Duration.ofSeconds(3);
 
     private static final String MISSING = "missing";
     private static final String UNNAMED = "not named, but running";
 
     /**
-     * A host that counts.
+     * The discovery status of one host that belongs to the store.
      *
-     * @param doubt why it is not listed, in a word or two; null if it is
-     * @param sinceNanos since when the source has said that
-     * @param answeredNanos when it was last seen to answer
+     * @param doubt a short reason why the source does not list the host as a member, or null if it does
+     * @param sinceNanos when the source first reported that reason
+     * @param answeredNanos when the host was last seen responding to probes
      */
     record Member(@Nullable String doubt, long sinceNanos, long answeredNanos) {}
 
@@ -45,21 +52,23 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
     }
 
     /**
-     * The hosts after an answer.
+     * Computes the members of the store after a fetch from the host source.
      *
-     * @param before null if there was none. Whom the source is not sure about counts then, too, until freno has asked it: a node
-     *     that starts while a pool wavers must not take that for health
+     * @param before the previous members, or null for the first fetch. In the first fetch, unsure hosts count too until
+     *     they have been probed, so that a node that starts while a pool is flapping does not consider the store
+     *     healthy
      */
     static StoreMembers after(@Nullable StoreMembers before, HostList answer, long nowNanos) {
         Map<InstanceKey, Member> members = new HashMap<>();
-        Set<InstanceKey> known = new HashSet<>(before == null ? answer.unsure().keySet() : before.hosts());
+        Set<InstanceKey> candidates =
+                new HashSet<>(before == null ? answer.unsure().keySet() : before.hosts());
         Set<InstanceKey> left = new HashSet<>(before == null ? Set.of() : before.left);
         left.retainAll(answer.unnamed());
-        known.addAll(answer.unnamed());
-        known.removeAll(left);
-        known.removeAll(answer.removed());
-        known.addAll(answer.hosts());
-        for (InstanceKey host : known) {
+        candidates.addAll(answer.unnamed());
+        candidates.removeAll(left);
+        candidates.removeAll(answer.removed());
+        candidates.addAll(answer.hosts());
+        for (InstanceKey host : candidates) {
             Member last = before == null ? null : before.members.get(host);
             String doubt = answer.hosts().contains(host)
                     ? null
@@ -74,17 +83,20 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
         return new StoreMembers(members, left);
     }
 
-    /** After a time in which this node stood still: it asked nobody, so that nobody was silent. */
-    StoreMembers unseenFor(long nanos) {
+    /** Compensates for a pause of this process, during which no probes ran, so that no host appears unreachable. */
+    StoreMembers compensateForPause(long nanos) {
         Map<InstanceKey, Member> all = new HashMap<>();
         members.forEach((host, member) ->
                 all.put(host, new Member(member.doubt, member.sinceNanos, member.answeredNanos + nanos)));
         return new StoreMembers(all, left);
     }
 
-    /** Without the hosts in doubt that are silent, and those that run unnamed for others. To be asked often. */
-    StoreMembers answering(HostContact contact, long nowNanos) {
-        Map<InstanceKey, Member> stay = new HashMap<>();
+    /**
+     * Drops unsure or missing hosts that are unreachable, and unlisted running hosts that have stopped replicating from
+     * the store's primary. Must be called frequently.
+     */
+    StoreMembers dropUnreachable(HostContact contact, long nowNanos) {
+        Map<InstanceKey, Member> remaining = new HashMap<>();
         Set<InstanceKey> gone = new HashSet<>(left);
         members.forEach((host, member) -> {
             boolean answers = contact.answers(host);
@@ -93,24 +105,24 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
             if (isUnnamed && nowNanos - since >= MAX_MISSING.toNanos()) {
                 gone.add(host);
             } else if (answers) {
-                stay.put(host, new Member(member.doubt, since, nowNanos));
+                remaining.put(host, new Member(member.doubt, since, nowNanos));
             } else if (member.doubt == null
-                    || isUnnamed // its source has made sure that it runs
+                    || isUnnamed // the host source has verified that the server is running
                     || nowNanos - member.answeredNanos < MAX_SILENT.toNanos()) {
-                stay.put(host, member);
+                remaining.put(host, member);
             }
         });
-        return new StoreMembers(stay, gone);
+        return new StoreMembers(remaining, gone);
     }
 
-    /** Whether a host has fallen silent lately, of which the source may soon know more. */
-    boolean isAnySilent(long nowNanos) {
+    /** Returns whether a host has recently become unreachable, so that the host source may soon report a failover. */
+    boolean isAnyRecentlyUnreachable(long nowNanos) {
         return members.values().stream()
                 .map(member -> nowNanos - member.answeredNanos)
                 .anyMatch(silent -> silent >= MAX_SILENT.toNanos() && silent < MAX_MISSING.toNanos());
     }
 
-    /** Whether an answer says anything of one of them. */
+    /** Returns whether the host list mentions any current member of the store, in any state. */
     boolean isAnyIn(HostList answer) {
         return members.keySet().stream()
                 .anyMatch(host -> answer.hosts().contains(host)
@@ -119,20 +131,20 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
                         || answer.removed().contains(host));
     }
 
-    /** All that count, in their order. */
+    /** Returns all hosts that belong to the store, sorted. */
     Set<InstanceKey> hosts() {
         return members.keySet();
     }
 
-    /** Those that count although the latest answer did not name them. */
-    Set<InstanceKey> doubted() {
+    /** Returns the hosts that are kept in the store although the latest fetch did not list them as members. */
+    Set<InstanceKey> unconfirmedHosts() {
         return members.entrySet().stream()
                 .filter(host -> host.getValue().doubt != null)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 
-    /** Who is kept, and why; null for nobody. */
+    /** Describes the hosts that are kept although unlisted, each with its reason, or returns null if there are none. */
     @Nullable String kept() {
         String kept = members.entrySet().stream()
                 .filter(host -> host.getValue().doubt != null)

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Gathers the MySQL servers of a shard from its tablets, however vtctld lists them. For one thread. */
+/** Collects the MySQL servers of a Vitess shard from its tablets, for both HTTP and gRPC. Not thread-safe. */
 final class Tablets {
     private static final int MAX_SHOWN = 60;
 
@@ -23,8 +23,8 @@ final class Tablets {
     private int withoutMySql;
 
     /**
-     * @param shard only tablets of this one; empty for all
-     * @param cells only tablets of these; empty for all
+     * @param shard the Vitess shard whose tablets are collected, or empty for all shards
+     * @param cells the Vitess cells whose tablets are collected, or empty for all cells
      */
     Tablets(String shard, List<String> cells) {
         this.shard = shard;
@@ -32,11 +32,11 @@ final class Tablets {
     }
 
     /**
-     * Takes note of a tablet. What vtctld does not tell is empty, or 0.
+     * Records one Vitess tablet. Values that vtctld does not report are passed as an empty string or 0.
      *
-     * @param type by name or number, as in Vitess' {@code topodata.proto}
-     * @param host where its MySQL is
-     * @param trouble why vtgate does not send it queries; empty if it does
+     * @param type the tablet type as a name or number, as in Vitess' {@code topodata.proto}
+     * @param host the host of the tablet's MySQL server
+     * @param trouble the reason why vtgate sends no queries to the tablet, or empty if the tablet is healthy
      */
     void add(String cell, String shardOfTablet, String type, String host, int port, String trouble)
             throws FetchException {
@@ -59,7 +59,7 @@ final class Tablets {
             throw new FetchException("a tablet names no host: " + noHost.getMessage());
         }
         if (!isReplica) {
-            // Promoted, or at work for something else: somebody has decided that.
+            // The tablet was deliberately given another type, such as PRIMARY or BACKUP, so drop it at once.
             removed.add(mySql);
         } else if (trouble.isEmpty()) {
             replicas.add(mySql);
@@ -70,9 +70,10 @@ final class Tablets {
     }
 
     /**
-     * Demands a tablet of each configured cell: over HTTP vtctld leaves out a cell whose topology server it cannot ask, and does not say so.
+     * Fails unless each configured Vitess cell has a tablet. Over HTTP, vtctld silently omits a cell whose topology
+     * server is unreachable.
      */
-    void demandAllCells() throws FetchException {
+    void requireAllCells() throws FetchException {
         List<String> missing =
                 cells.stream().filter(cell -> !cellsSeen.contains(cell)).toList();
         if (!missing.isEmpty()) {
@@ -81,7 +82,7 @@ final class Tablets {
         }
     }
 
-    /** The replicas, with a warning if some of these do not say where their MySQL is. */
+    /** Returns the replica tablets as hosts, with a warning if some replicas report no MySQL host or port. */
     HostList hosts() {
         String warning = "replicas that name no MySQL host or port, and are left out: " + withoutMySql;
         return new HostList(replicas, unsure, removed, Duration.ZERO, withoutMySql == 0 ? null : warning);

@@ -21,8 +21,9 @@ import org.apache.ratis.thirdparty.io.grpc.protobuf.lite.ProtoLiteUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 
 /**
- * Asks vtctld for its tablets by gRPC: one call of {@code vtctlservice.Vtctld}, of which a few fields are needed. They are those of
- * Vitess' {@code vtctldata.proto} and {@code topodata.proto}. There is no health here, so that all replicas count.
+ * Fetches the tablets from vtctld with the gRPC call {@code vtctlservice.Vtctld/GetTablets}. The few fields that are
+ * needed are read by their numbers in Vitess' {@code vtctldata.proto} and {@code topodata.proto}. The response has no
+ * health information, so all replicas count.
  */
 final class TabletsGrpc {
     static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> GET_TABLETS =
@@ -35,7 +36,7 @@ final class TabletsGrpc {
 
     private TabletsGrpc() {}
 
-    /** Adds all tablets that vtctld lists. The connection is for this alone, and in the clear. */
+    /** Adds all tablets that vtctld lists to {@code tablets}, over a new, unencrypted gRPC connection. */
     static void read(InstanceKey vtctld, SourceSettings.Vitess settings, Duration deadline, Tablets tablets)
             throws FetchException {
         InetSocketAddress address = new InetSocketAddress(vtctld.host(), vtctld.port());
@@ -52,17 +53,17 @@ final class TabletsGrpc {
                     channel,
                     GET_TABLETS,
                     CallOptions.DEFAULT.withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS),
-                    request(settings));
+                    buildRequest(settings));
             read(answer, tablets);
         } catch (StatusRuntimeException failed) {
-            throw new FetchException("vtctld at " + vtctld + ": " + why(failed.getStatus()));
+            throw new FetchException("vtctld at " + vtctld + ": " + describeFailure(failed.getStatus()));
         } finally {
             channel.shutdownNow();
         }
     }
 
-    /** What gRPC says of a connection that cannot be made is "io exception"; the reason is in the cause. */
-    private static String why(Status status) {
+    /** Describes a gRPC failure with its root cause, because gRPC reports a failed connect only as "io exception". */
+    private static String describeFailure(Status status) {
         Throwable root = status.getCause();
         while (root != null && root.getCause() != null) {
             root = root.getCause();
@@ -72,19 +73,20 @@ final class TabletsGrpc {
                 + (root == null || root.getMessage() == null ? "" : ": " + root.getMessage());
     }
 
-    private static UnknownFieldSet request(SourceSettings.Vitess settings) {
-        UnknownFieldSet.Builder request = UnknownFieldSet.newBuilder().addField(1, texts(List.of(settings.keyspace())));
-        // With a shard, vtctld takes no notice of the cells; Tablets looks after the shard then.
+    private static UnknownFieldSet buildRequest(SourceSettings.Vitess settings) {
+        UnknownFieldSet.Builder request =
+                UnknownFieldSet.newBuilder().addField(1, stringField(List.of(settings.keyspace())));
+        // vtctld ignores the cells if a shard is given. So send only the cells, and let Tablets filter by shard.
         if (!settings.cells().isEmpty()) {
-            request.addField(3, texts(settings.cells()));
+            request.addField(3, stringField(settings.cells()));
         } else if (!settings.shard().isEmpty()) {
-            request.addField(2, texts(List.of(settings.shard())));
+            request.addField(2, stringField(List.of(settings.shard())));
         }
-        // Strict: without it a cell that cannot be asked is missing from the answer, as if it had no tablets.
+        // Set the "strict" field. Otherwise vtctld omits an unreachable cell, as if the cell had no tablets.
         return request.addField(4, Field.newBuilder().addVarint(1).build()).build();
     }
 
-    private static Field texts(List<String> values) {
+    private static Field stringField(List<String> values) {
         Field.Builder field = Field.newBuilder();
         values.forEach(value -> field.addLengthDelimited(ByteString.copyFromUtf8(value)));
         return field.build();
@@ -94,14 +96,15 @@ final class TabletsGrpc {
         try {
             for (ByteString each : answer.getField(1).getLengthDelimitedList()) {
                 UnknownFieldSet tablet = UnknownFieldSet.parseFrom(each);
-                UnknownFieldSet alias = UnknownFieldSet.parseFrom(bytes(tablet, 1));
-                ByteString host = bytes(tablet, bytes(tablet, 12).isEmpty() ? 2 : 12);
+                UnknownFieldSet alias = UnknownFieldSet.parseFrom(readBytesField(tablet, 1));
+                ByteString host =
+                        readBytesField(tablet, readBytesField(tablet, 12).isEmpty() ? 2 : 12);
                 tablets.add(
-                        bytes(alias, 1).toStringUtf8(),
-                        bytes(tablet, 6).toStringUtf8(),
-                        Integer.toString(number(tablet, 8)),
+                        readBytesField(alias, 1).toStringUtf8(),
+                        readBytesField(tablet, 6).toStringUtf8(),
+                        Integer.toString(readIntField(tablet, 8)),
                         host.toStringUtf8(),
-                        number(tablet, 13),
+                        readIntField(tablet, 13),
                         "");
             }
         } catch (InvalidProtocolBufferException broken) {
@@ -109,13 +112,13 @@ final class TabletsGrpc {
         }
     }
 
-    /** The last value of a field counts, as in every reader of protobuf. */
-    private static ByteString bytes(UnknownFieldSet message, int field) {
+    /** Returns the bytes of a protobuf field. If the field occurs several times, the last value wins. */
+    private static ByteString readBytesField(UnknownFieldSet message, int field) {
         List<ByteString> values = message.getField(field).getLengthDelimitedList();
         return values.isEmpty() ? ByteString.EMPTY : values.getLast();
     }
 
-    private static int number(UnknownFieldSet message, int field) {
+    private static int readIntField(UnknownFieldSet message, int field) {
         List<Long> values = message.getField(field).getVarintList();
         return values.isEmpty() ? 0 : values.getLast().intValue();
     }

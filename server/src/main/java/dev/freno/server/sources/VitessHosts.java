@@ -17,15 +17,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The replicas of a Vitess shard, as vtctld lists them. Thread-safe. */
+/** Discovers the replicas of a Vitess shard from vtctld. Thread-safe. */
 record VitessHosts(SourceSettings.Vitess settings, HttpFetcher fetcher) implements HostSource {
-    /** The largest answer that is taken; a tablet has about 600 bytes. */
+    /** The size limit of a vtctld response. Each tablet takes about 600 bytes. */
     static final int MAX_BODY_BYTES = 4 << 20;
 
     private static final int OK = 200;
     private static final int MAX_QUOTED = 200;
 
-    /** What is read of a tablet. */
+    /** The JSON keys of a Vitess tablet that freno reads. All other keys are skipped. */
     private static final Set<String> KEYS = Set.of(
             "alias",
             "cell",
@@ -39,8 +39,8 @@ record VitessHosts(SourceSettings.Vitess settings, HttpFetcher fetcher) implemen
             "realtime",
             "last_error");
 
-    /** Without the account that its address may carry. */
-    private String vtctld() {
+    /** Returns the host and port of vtctld, without the credentials that its URL may contain. */
+    private String vtctldAddress() {
         String authority = settings.api().getRawAuthority();
         return authority.substring(authority.lastIndexOf('@') + 1);
     }
@@ -49,10 +49,10 @@ record VitessHosts(SourceSettings.Vitess settings, HttpFetcher fetcher) implemen
     public HostList fetch(Duration deadline) throws FetchException {
         if (settings.isGrpc()) {
             Tablets tablets = new Tablets(settings.shard(), settings.cells());
-            TabletsGrpc.read(InstanceKey.parse(vtctld(), 0), settings, deadline, tablets);
+            TabletsGrpc.read(InstanceKey.parse(vtctldAddress(), 0), settings, deadline, tablets);
             return tablets.hosts();
         }
-        HttpFetcher.Page page = fetcher.fetch(url(), deadline, MAX_BODY_BYTES);
+        HttpFetcher.Page page = fetcher.fetch(tabletsUrl(), deadline, MAX_BODY_BYTES);
         if (page.status() != OK) {
             int length = Math.min(MAX_QUOTED, page.body().length());
             throw new FetchException("vtctld answered with status " + page.status() + ": "
@@ -61,17 +61,20 @@ record VitessHosts(SourceSettings.Vitess settings, HttpFetcher fetcher) implemen
         return hosts(page.body().getBytes(), settings.cells());
     }
 
-    /** The address names the shard, so that all tablets are of the right one. Older ones may spell it in another way. */
+    /**
+     * Parses vtctld's JSON list of tablets. Tablets are not filtered by shard, because the request URL already selects
+     * the shard, and older tablets may spell the shard name differently.
+     */
     static HostList hosts(byte[] answer, List<String> cells) throws FetchException {
         Tablets tablets = new Tablets("", cells);
-        // No more than one of them is held at a time, however many there are.
+        // Parse the tablets as a stream, so that only one tablet's JSON is in memory as a tree at a time.
         try (JsonParser json = ForeignJson.parser(answer)) {
             boolean isList = json.nextToken() == JsonToken.START_ARRAY;
             while (isList && json.nextToken() != JsonToken.END_ARRAY) {
                 if (!(Fields.value(json, KEYS::contains) instanceof Fields tablet)) {
                     throw new FetchException("the answer has something else where a tablet belongs");
                 }
-                add(tablet, tablets);
+                addTablet(tablet, tablets);
             }
             if (!isList || json.nextToken() != null) {
                 throw new FetchException("the answer is not a list of tablets");
@@ -79,46 +82,50 @@ record VitessHosts(SourceSettings.Vitess settings, HttpFetcher fetcher) implemen
         } catch (IOException broken) {
             throw ForeignJson.refused(broken);
         }
-        tablets.demandAllCells();
+        tablets.requireAllCells();
         return tablets.hosts();
     }
 
-    /** Anything may be missing, but what is there is of the right type: to leave out a host that is not understood would hide its lag. */
-    private static void add(Fields tablet, Tablets tablets) throws FetchException {
+    /**
+     * Records one tablet from vtctld's JSON. A field may be missing, but a field of the wrong type is an error, because
+     * skipping the tablet would hide its lag.
+     */
+    private static void addTablet(Fields tablet, Tablets tablets) throws FetchException {
         Object type = tablet.getOrDefault("type", "");
         if (type != null && !(type instanceof String) && !(type instanceof Integer)) {
             throw new FetchException("a tablet has a type that is neither name nor number");
         }
         Fields stats = tablet.strictly("stats", new Fields());
         String error = stats.strictly("last_error", "");
-        // vtctld knows nothing of a tablet that says nothing itself.
+        // A tablet with "stats" but without "realtime" has not reported its health to vtctld.
         stats.strictly("realtime", new Fields());
-        boolean isSilent = tablet.has("stats") && !stats.has("realtime") && error.isEmpty();
+        boolean lacksHealthStats = tablet.has("stats") && !stats.has("realtime") && error.isEmpty();
         String host = tablet.strictly("hostname", "");
         String mySqlHost = tablet.strictly("mysql_hostname", "");
         int port = tablet.strictly("mysql_port", 0);
-        int mapped = tablet.strictly("port_map", new Fields()).strictly("mysql", 0); // where older tablets have it
+        // Older tablets report the MySQL port in port_map.
+        int mapped = tablet.strictly("port_map", new Fields()).strictly("mysql", 0);
         tablets.add(
                 tablet.strictly("alias", new Fields()).strictly("cell", ""),
                 "",
                 type == null ? "" : type.toString(),
                 mySqlHost.isEmpty() ? host : mySqlHost,
                 port == 0 ? mapped : port,
-                isSilent ? "without statistics of its own" : error);
+                lacksHealthStats ? "without statistics of its own" : error);
     }
 
-    /** Without a shard vtctld lists the tablets of all shards. */
-    private URI url() {
-        String cells = settings.cells().stream().map(VitessHosts::encoded).collect(Collectors.joining(","));
-        return URI.create(settings.api() + "/keyspace/" + encoded(settings.keyspace()) + "/tablets/"
-                + encoded(settings.shard()) + (cells.isEmpty() ? "" : "?cells=" + cells));
+    /** Builds the URL of vtctld's tablet list. With an empty shard, vtctld lists the tablets of all shards. */
+    private URI tabletsUrl() {
+        String cells = settings.cells().stream().map(VitessHosts::urlEncode).collect(Collectors.joining(","));
+        return URI.create(settings.api() + "/keyspace/" + urlEncode(settings.keyspace()) + "/tablets/"
+                + urlEncode(settings.shard()) + (cells.isEmpty() ? "" : "?cells=" + cells));
     }
 
-    private static String encoded(String segment) {
+    private static String urlEncode(String segment) {
         return URLEncoder.encode(segment, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** As configured for the cluster. */
+    /** Returns the vtctld timeout that is configured for the cluster. */
     @Override
     public Duration deadline() {
         return settings.timeout();
@@ -127,6 +134,6 @@ record VitessHosts(SourceSettings.Vitess settings, HttpFetcher fetcher) implemen
     @Override
     public String describe() {
         String shard = settings.shard().isEmpty() ? "all shards" : "shard " + settings.shard();
-        return "Vitess keyspace " + settings.keyspace() + ", " + shard + ", by vtctld " + vtctld();
+        return "Vitess keyspace " + settings.keyspace() + ", " + shard + ", by vtctld " + vtctldAddress();
     }
 }

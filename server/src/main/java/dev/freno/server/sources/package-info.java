@@ -1,6 +1,11 @@
 /**
- * Which hosts belong to a store: a static list, HAProxy, ProxySQL, Vitess, Patroni or DNS. {@link dev.freno.server.sources.HostSource} is the
- * port, {@link dev.freno.server.sources.StoreInventory} asks it again and again, and keeps hosts that a source only doubts.
+ * Host discovery: finds the hosts of each store in a static list, HAProxy, ProxySQL, Vitess, Patroni or DNS. Each of
+ * these implements {@link dev.freno.server.sources.HostSource}. {@link dev.freno.server.sources.StoreInventory} fetches
+ * from the source periodically, and decides which hosts the store probes.
+ *
+ * <p>For example, an HAProxy pool lists db1 and db2 as UP, so the store probes both. When db2 lags, an agent check sets
+ * its status to "DRAIN (agent)". Dropping db2 would hide the lag, so db2 stays in the store while it responds to
+ * probes. If an operator sets db2 to MAINT instead, db2 leaves the store at the next refresh.
  */
 @NullMarked
 package dev.freno.server.sources;

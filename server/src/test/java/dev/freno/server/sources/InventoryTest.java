@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class InventoryTest {
     private static final InstanceKey HOST = new InstanceKey("db1", 3306);
-    private static final HostSource FIXED = new HostSources.Fixed(List.of(HOST));
+    private static final HostSource FIXED = new HostSources.StaticHosts(List.of(HOST));
     private static final HostSource ASKED = source(() -> HostList.of(List.of(HOST)));
     private static final HostSource HUNG = source(() -> {
         try {

@@ -203,7 +203,7 @@ class PatroniHostsTest extends HostSourceContract {
                         "answered by 127.0.0.1:" + third.port + ", since 127.0.0.1:" + first.port + " failed lately");
         first.lists(List.of(new InstanceKey("db1", 1)));
         assertThat(hosts(source)).containsExactly(new InstanceKey("db3", 1));
-        moments.advance(Alternatives.REST);
+        moments.advance(Alternatives.FAILURE_BACKOFF);
         assertThat(hosts(source)).containsExactly(new InstanceKey("db1", 1));
         assertThat(first.asked).containsExactly("/cluster", "/cluster");
         assertThat(second.asked).hasSize(1);

@@ -165,7 +165,7 @@ class ProxySqlHostsIT extends HostSourceContract {
             assertThat(second.warning())
                     .isEqualTo("answered by " + key(relay) + ", since " + key(first) + " failed lately");
             assertThat(Sockets.towards(first.port())).isEmpty();
-            moments.move(Alternatives.REST);
+            moments.move(Alternatives.FAILURE_BACKOFF);
             relay.cut();
             assertThat(hosts(source)).containsExactly(HOST);
             assertThat(log.lines())

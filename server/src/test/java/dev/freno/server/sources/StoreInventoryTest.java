@@ -41,7 +41,9 @@ class StoreInventoryTest {
 
     private StoreInventory inventory(HostSource asked) {
         StoreInventory made = new StoreInventory(
-                MAIN, asked, new StoreInventory.Parts(events::add, new SplittableRandom(3), Runnable::run, fetch -> {
+                MAIN,
+                asked,
+                new StoreInventory.SharedContext(events::add, new SplittableRandom(3), Runnable::run, fetch -> {
                     if (isFull) {
                         throw new RejectedExecutionException();
                     }
@@ -368,7 +370,7 @@ class StoreInventoryTest {
         ScriptedSource other = new ScriptedSource();
         other.answer = HostList.of(List.of(ONE));
         StoreInventory next = inventory(other);
-        next.succeed(inventory);
+        next.inheritFrom(inventory);
         assertThat(heard).as("it has not said anything yet").hasSize(1);
         next.tick(SECOND);
         fetches.remove().run();
@@ -376,7 +378,7 @@ class StoreInventoryTest {
 
         other.answer = HostList.of(List.of(THREE));
         StoreInventory ofOthers = inventory(other);
-        ofOthers.succeed(inventory);
+        ofOthers.inheritFrom(inventory);
         ofOthers.tick(SECOND);
         fetches.remove().run();
         assertThat(heard.getLast()).as("of other servers").containsExactly(THREE);
@@ -385,8 +387,8 @@ class StoreInventoryTest {
     @Test
     void succeed_whenAPersonHasListedTheHosts_keepsNoOther() {
         answers(0, ONE, TWO);
-        StoreInventory next = inventory(new HostSources.Fixed(List.of(ONE)));
-        next.succeed(inventory);
+        StoreInventory next = inventory(new HostSources.StaticHosts(List.of(ONE)));
+        next.inheritFrom(inventory);
         next.tick(SECOND);
         assertThat(heard.getLast()).containsExactly(ONE);
     }

@@ -71,7 +71,7 @@ class StoreMembersTest {
             members = StoreMembers.after(members, answer(said), now);
             for (int second = 0; second < REFRESH; second++) {
                 now += SECOND;
-                members = members.answering(host -> !host.host().equals(dead), now);
+                members = members.dropUnreachable(host -> !host.host().equals(dead), now);
             }
         }
         assertThat(Objects.requireNonNull(members).hosts())
@@ -81,8 +81,8 @@ class StoreMembersTest {
     private static StoreMembers repeated(String said, StoreMembers before, long fromSecond, long toSecond) {
         StoreMembers members = before;
         for (long second = fromSecond; second <= toSecond; second += REFRESH) {
-            members =
-                    StoreMembers.after(members, answer(said), second * SECOND).answering(host -> true, second * SECOND);
+            members = StoreMembers.after(members, answer(said), second * SECOND)
+                    .dropUnreachable(host -> true, second * SECOND);
         }
         return members;
     }
@@ -120,11 +120,12 @@ class StoreMembersTest {
     void hosts_whenOneInDoubtIsSilentForAMoment_keepIt() {
         StoreMembers both = StoreMembers.after(null, answer("a b"), 10 * SECOND);
         StoreMembers doubted = StoreMembers.after(both, answer("a b?"), 10 * SECOND);
-        StoreMembers silent = doubted.answering(host -> false, 12 * SECOND);
+        StoreMembers silent = doubted.dropUnreachable(host -> false, 12 * SECOND);
         assertThat(silent.hosts()).isEqualTo(answer("a b").hosts());
-        StoreMembers back = silent.answering(host -> true, 12 * SECOND).answering(host -> false, 14 * SECOND);
+        StoreMembers back =
+                silent.dropUnreachable(host -> true, 12 * SECOND).dropUnreachable(host -> false, 14 * SECOND);
         assertThat(back.hosts()).isEqualTo(answer("a b").hosts());
-        assertThat(back.answering(host -> false, 15 * SECOND).hosts())
+        assertThat(back.dropUnreachable(host -> false, 15 * SECOND).hosts())
                 .isEqualTo(answer("a").hosts());
     }
 
@@ -152,7 +153,7 @@ class StoreMembersTest {
         StoreMembers members = before;
         for (long second = from; second <= to; second++) {
             members = second % REFRESH == 0 ? StoreMembers.after(members, said, second * SECOND) : members;
-            members = members.answering(contact, second * SECOND);
+            members = members.dropUnreachable(contact, second * SECOND);
         }
         return members;
     }

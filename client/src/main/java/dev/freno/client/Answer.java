@@ -9,15 +9,16 @@ import java.util.OptionalDouble;
 import java.util.Set;
 
 /**
- * What freno said to a check, or that it said nothing. {@link #toString()} is a sentence for people.
+ * The result of a check: freno's response, or the fact that freno did not respond. {@link #toString()} describes the
+ * result in one sentence, for logs and users.
  *
  * <p>Immutable.
  */
 public final class Answer {
-    /** The {@link #reason()} where nobody answered, or nobody could decide. */
+    /** The {@link #reason()} of a check to which no freno node responded, or which no leader could decide. */
     public static final String NO_ANSWER = "NO_ANSWER";
 
-    /** Behind the status of another server. */
+    /** The end of the error message for an HTTP response that does not come from freno. */
     static final String NOT_FRENO = ", and not as freno does";
 
     private static final int OK = 200;
@@ -30,108 +31,112 @@ public final class Answer {
     private static final double MILLIS = 1000;
     private static final double NANOS = 1e9;
 
-    private final Question question;
+    private final CheckRequest checkRequest;
     private final boolean writable;
     private final int status;
     private final Map<String, Object> body;
 
-    private Answer(Question question, boolean writable, int status, Map<String, Object> body) {
-        this.question = question;
+    private Answer(CheckRequest checkRequest, boolean writable, int status, Map<String, Object> body) {
+        this.checkRequest = checkRequest;
         this.writable = writable;
         this.status = status;
         this.body = body;
     }
 
     /**
-     * What an answer over HTTP means. Only a body of freno's own counts: whatever else listens at the address may say
-     * 200 to everything.
+     * Parses the HTTP response to a check. Only a JSON body whose StatusCode matches the HTTP status can grant
+     * permission, because another service at the same address might return 200 for every request.
      *
-     * @throws IllegalArgumentException if freno has not said this
+     * @throws IllegalArgumentException if the response is not from freno, unless its status is 400, 401 or 403
      */
-    static Answer of(Question question, int status, String text) {
+    static Answer of(CheckRequest checkRequest, int status, String text) {
         try {
             Map<String, Object> body = Json.object(text);
             if (number(body, "StatusCode", 0) == status) {
-                return new Answer(question, status == OK, status, body);
+                return new Answer(checkRequest, status == OK, status, body);
             }
-        } catch (IllegalArgumentException somebodyElsesBody) {
-            // The same as JSON that says something else.
+        } catch (IllegalArgumentException notJson) {
+            // Treat a body that is not JSON like JSON that does not come from freno.
         }
         if (WRONG_REQUEST.contains(status)) {
-            return new Answer(question, false, status, Map.of("Message", "a server answers " + status + NOT_FRENO));
+            return new Answer(checkRequest, false, status, Map.of("Message", "a server answers " + status + NOT_FRENO));
         }
         throw new IllegalArgumentException("this is no answer to a check");
     }
 
-    /** No answer, and what that means for whoever asked. */
-    static Answer missing(Question question, String why, boolean writable) {
-        return new Answer(question, writable, 0, Map.of("Reason", NO_ANSWER, "Message", why));
+    /** Creates the result of a check that got no response. {@code writable} is true if the client fails open. */
+    static Answer missing(CheckRequest checkRequest, String why, boolean writable) {
+        return new Answer(checkRequest, writable, 0, Map.of("Reason", NO_ANSWER, "Message", why));
     }
 
-    /** Whether the app may write now. */
+    /** Returns whether the app may write to the store now. */
     public boolean isWritable() {
         return writable;
     }
 
-    Question question() {
-        return question;
+    CheckRequest checkRequest() {
+        return checkRequest;
     }
 
-    /** Who asked. */
+    /** Returns the name of the app that sent the check. */
     public String app() {
-        return question.app();
+        return checkRequest.app();
     }
 
-    /** The store that was asked about, such as {@code mysql/main1}. */
+    /** Returns the store that was checked, such as {@code mysql/main1}. */
     public String store() {
-        return question.store();
+        return checkRequest.store();
     }
 
-    /** The status over HTTP; 0 if there was no answer. */
+    /** Returns the HTTP status of freno's response, or 0 if there was no response. */
     public int status() {
         return status;
     }
 
     /**
-     * Why, in a word for programs, such as {@code THRESHOLD_EXCEEDED} or {@code APP_DENIED}; {@link #NO_ANSWER} if
-     * there was none. A server that gives no reasons has {@code HTTP_429} and the like.
+     * Returns the machine-readable reason code, such as {@code THRESHOLD_EXCEEDED} or {@code APP_DENIED}, or
+     * {@link #NO_ANSWER} if freno did not respond. If the server sends no reason codes, the code is built from the HTTP
+     * status, such as {@code HTTP_429}.
      */
     public String reason() {
         return text("Reason", "HTTP_" + status);
     }
 
-    /** Why, in words; empty if the app may write. */
+    /** Returns the human-readable reason for a refusal or failure, or an empty string if freno allowed the write. */
     public String message() {
         return text("Message", "");
     }
 
-    /** The store's value, such as its lag in seconds; empty if it is not known. */
+    /** Returns the store's metric value, such as its replication lag in seconds, or empty if the value is unknown. */
     public OptionalDouble value() {
         return hasValue() ? OptionalDouble.of(number(body, "Value", 0)) : OptionalDouble.empty();
     }
 
-    /** The most that the value may be; 0 if it is not known. */
+    /** Returns the threshold that the metric value must not exceed, or 0 if the threshold is unknown. */
     public double threshold() {
         return number(body, "Threshold", 0);
     }
 
-    /** How near the store is to a refusal: 0 is idle, above 1 is refused or about to be. 0 if it is not known. */
+    /**
+     * Returns how close the store is to being throttled: 0 means idle or unknown, and above 1 means that checks are
+     * refused or about to be refused.
+     */
     public double load() {
         double threshold = threshold();
         return number(body, "Load", threshold > 0 ? number(body, "Value", 0) / threshold : 0);
     }
 
-    /** The host behind the value or the failure; empty if it is not known. */
+    /** Returns the database host that caused the reported value or failure, or empty if the host is unknown. */
     public Optional<String> host() {
         return Optional.of(text("Host", "")).filter(host -> !host.isEmpty());
     }
 
-    /** The metric behind the value, such as {@code lag}; empty if it is not known. */
+    /** Returns the name of the metric that the value belongs to, such as {@code lag}, or an empty string if unknown. */
     public String metric() {
         return text("Metric", "");
     }
 
-    /** The value of the store's first metric, which is the one that decided where there is no other. */
+    /** Returns the value of the store's first metric, even if another metric decided the check. */
     OptionalDouble firstValue() {
         if (hasValue() && body.get("Metrics") instanceof List<?> metrics && !metrics.isEmpty()) {
             return metrics.get(0) instanceof Map<?, ?> first && first.get("Value") instanceof Double value
@@ -142,19 +147,20 @@ public final class Answer {
     }
 
     /**
-     * For how long a permission is proven, counted from when it was asked for. A lag grows no faster than the clock, so
-     * that it stays within its threshold for as long as it was below it. So do the stores that it requires.
+     * Returns how long a permission is guaranteed to hold, measured from when the check was sent. Replication lag grows
+     * by at most one second per second, so a lag of 0.3 s stays within a threshold of 1 s for 0.7 s. The same bound is
+     * applied to each store that this store depends on.
      */
     long provenNanos() {
-        return hasValue() ? (long) (leftSeconds(body) * NANOS) : Long.MAX_VALUE;
+        return hasValue() ? (long) (headroomSeconds(body) * NANOS) : Long.MAX_VALUE;
     }
 
-    private static double leftSeconds(Map<?, ?> check) {
+    private static double headroomSeconds(Map<?, ?> check) {
         double left =
                 number(check, "Threshold", 0) - number(check, "Value", 0) - number(check, "AgeMillis", 0) / MILLIS;
         if (check.get("Dependencies") instanceof List<?> dependencies) {
             for (Object required : dependencies) {
-                left = required instanceof Map<?, ?> its ? Math.min(left, leftSeconds(its)) : left;
+                left = required instanceof Map<?, ?> dependency ? Math.min(left, headroomSeconds(dependency)) : left;
             }
         }
         return left;
@@ -164,28 +170,29 @@ public final class Answer {
         return (status == OK || status == TOO_MANY_REQUESTS) && !WRONG_NAME.contains(reason());
     }
 
-    /** Whether somebody could decide. */
+    /** Returns whether freno decided the check, which is false if there was no response or no leader. */
     boolean isVerdict() {
         return status != 0 && !NO_LEADER.equals(text("Reason", ""));
     }
 
     /**
-     * Whether another server may know better. One of the original's answers 404 for all stores while it does not lead.
+     * Returns whether the check should be retried on another node. Besides a missing verdict, this covers the original
+     * freno, whose followers return 404 for all stores.
      */
-    boolean isWorthAskingElsewhere() {
+    boolean shouldRetryOnOtherNode() {
         return !isVerdict() || (status == NOT_FOUND && !body.containsKey("Reason"));
     }
 
     /**
-     * Whether freno has accepted the question. A refusal without a reason proves nothing: it may be too busy to look at
-     * the login.
+     * Returns whether this response proves that the login, app and store of the check are valid. A refusal without a
+     * reason code proves nothing, because an overloaded server may refuse before it verifies the login.
      */
-    boolean provesQuestion() {
-        return status == OK || (isVerdict() && !isHopeless() && body.containsKey("Reason"));
+    boolean provesRequestValid() {
+        return status == OK || (isVerdict() && !isPermanentRefusal() && body.containsKey("Reason"));
     }
 
-    /** Whether the question itself is wrong, so that no waiting helps. */
-    boolean isHopeless() {
+    /** Returns whether the request itself is invalid (a wrong login, app or store), so that waiting cannot help. */
+    boolean isPermanentRefusal() {
         return WRONG_REQUEST.contains(status) || WRONG_NAME.contains(text("Reason", ""));
     }
 
@@ -198,20 +205,20 @@ public final class Answer {
     }
 
     /**
-     * For example: archiver must wait on mysql/main1: Threshold exceeded, replica-2:3306 is at 2.71, the threshold is
-     * 1.
+     * Describes the result in one sentence, for example "archiver must wait on mysql/main1: Threshold exceeded,
+     * replica-2:3306 is at 2.71, the threshold is 1".
      */
     @Override
     public String toString() {
         String verdict = app() + (writable ? " may write to " : " must wait on ") + store();
-        return verdict + (message().isEmpty() ? "" : ": " + why());
+        return verdict + (message().isEmpty() ? "" : ": " + describeReason());
     }
 
-    private String why() {
-        return NO_SUCH_STORE.equals(text("Reason", "")) ? "there is no such store" : message() + detail();
+    private String describeReason() {
+        return NO_SUCH_STORE.equals(text("Reason", "")) ? "there is no such store" : message() + describeCause();
     }
 
-    private String detail() {
+    private String describeCause() {
         String rule = text("Rule", "");
         String why = text("RuleReason", "");
         if (!rule.isEmpty()) {
@@ -222,17 +229,18 @@ public final class Answer {
             return "";
         }
         return hasValue()
-                ? ", " + host + " is at " + plain(number(body, "Value", 0)) + ", the threshold is " + plain(threshold())
+                ? ", " + host + " is at " + formatNumber(number(body, "Value", 0)) + ", the threshold is "
+                        + formatNumber(threshold())
                 : ", " + host;
     }
 
-    /** What refuses: a host, or a rule; empty if it is not known. */
+    /** Returns the cause of a refusal for log messages: a host name, "a rule", or an empty string if unknown. */
     String cause() {
         return text("Rule", "").isEmpty() ? text("Host", "") : "a rule";
     }
 
-    /** With two decimals at most. */
-    private static String plain(double number) {
+    /** Formats a number with at most two decimal places. */
+    private static String formatNumber(double number) {
         return BigDecimal.valueOf(number)
                 .setScale(2, RoundingMode.HALF_UP)
                 .stripTrailingZeros()

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** A short text. A body without end, which whatever listens at the address may send, is a failure. */
+/** Reads an HTTP response body as text, and fails above 64 KiB, in case a wrong server sends an endless body. */
 final class BoundedBody implements BodySubscriber<String> {
-    private static final int MOST = 64 * 1024;
+    private static final int MAX_BYTES = 64 * 1024;
 
     private final CompletableFuture<String> text = new CompletableFuture<>();
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -33,13 +33,13 @@ final class BoundedBody implements BodySubscriber<String> {
     @Override
     public void onNext(List<ByteBuffer> buffers) {
         for (ByteBuffer buffer : buffers) {
-            byte[] part = new byte[Math.min(buffer.remaining(), MOST + 1 - bytes.size())];
+            byte[] part = new byte[Math.min(buffer.remaining(), MAX_BYTES + 1 - bytes.size())];
             buffer.get(part);
             bytes.writeBytes(part);
         }
-        if (bytes.size() > MOST && subscription != null) {
+        if (bytes.size() > MAX_BYTES && subscription != null) {
             subscription.cancel();
-            text.completeExceptionally(new IOException("more than " + MOST + " bytes are no answer to a check"));
+            text.completeExceptionally(new IOException("more than " + MAX_BYTES + " bytes are no answer to a check"));
         }
     }
 

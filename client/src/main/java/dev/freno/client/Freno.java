@@ -12,54 +12,55 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks freno whether apps may write to stores. Make one for your program and share it:
+ * The freno client, which checks whether apps may write to stores. Create one instance for your program and share it:
  *
  * <pre>{@code
  * Freno freno = Freno.at("http://freno.example.com:9777");
  * Throttler throttler = freno.throttler("archiver", "mysql/main1");
  * }</pre>
  *
- * <p>Apps have names of your choice; {@code archiver:orders} is a part of {@code archiver}, and bound by its rules as
- * well. Stores are named by type and name, as {@code mysql/main1} or {@code postgresql/orders}.
+ * <p>You choose the app names. The app {@code archiver:orders} is a part of {@code archiver}, so the rules for
+ * {@code archiver} also apply to it. A store is identified by type and name, such as {@code mysql/main1} or
+ * {@code postgresql/orders}.
  *
- * <p>Without an answer nobody may write, unless {@link #withFailOpenAfter} says otherwise.
+ * <p>While freno does not respond, writes are refused, unless you set {@link #withFailOpenAfter}.
  *
- * <p>Immutable and thread-safe. It needs no closing: it has no threads but those of the JDK's HTTP client, which end
- * when nobody refers to it any more.
+ * <p>Immutable and thread-safe. The client needs no closing: the threads of the JDK's HTTP client end when the client
+ * is no longer referenced.
  */
 public final class Freno {
-    /** How many questions are remembered, so that threads share their answers. */
-    private static final int MOST_GATES = 1000;
+    /** The maximum number of distinct checks that are cached so that threads can share the responses. */
+    private static final int MAX_SHARED_CHECKS = 1000;
 
     private static final double ANY_VALUE = 1e9;
 
     private final Settings settings;
-    private final Map<Question, Gate> gates = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<CheckRequest, SharedCheck> sharedChecks = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Question, Gate> eldest) {
-            return size() > MOST_GATES;
+        protected boolean removeEldestEntry(Map.Entry<CheckRequest, SharedCheck> eldest) {
+            return size() > MAX_SHARED_CHECKS;
         }
     };
-    private @Nullable Respondent respondent;
+    private @Nullable CheckTransport transport;
 
     private Freno(Settings settings) {
         this.settings = settings;
     }
 
     /**
-     * With the nodes of one group, or a load balancer before them. Any node can be asked; with several addresses,
-     * another one is asked where one does not answer.
+     * Creates a client for the nodes of one freno group, or for a load balancer in front of the nodes. Any node can
+     * handle checks. With several addresses, the client tries another address when a node does not respond.
      *
-     * @param addresses such as {@code http://freno.example.com:9777}, one or more
+     * @param addresses one or more URLs, such as {@code http://freno.example.com:9777}
      */
     public static Freno at(String... addresses) {
         return new Freno(Settings.of(List.of(addresses)));
     }
 
     /**
-     * As the environment says, which is the same for jobs in other languages: {@code FRENO_URL} has the addresses of
-     * the nodes, separated with commas, by default {@code http://localhost:9777}, and {@code FRENO_TOKEN} the login if
-     * freno wants one.
+     * Creates a client from the environment variables that freno's clients for other languages also use.
+     * {@code FRENO_URL} holds the comma-separated node addresses, by default {@code http://localhost:9777}.
+     * {@code FRENO_TOKEN} holds the token, if freno requires a login.
      */
     public static Freno fromEnvironment() {
         return of(System.getenv());
@@ -75,28 +76,28 @@ public final class Freno {
         return token.isBlank() ? freno : freno.withToken(token);
     }
 
-    /** With a node in the same process, or one that a test plays. Logins, TLS and timeouts have no meaning for it. */
+    /** Creates a client for a freno node in the same process, or a test double. Login, TLS and timeout are ignored. */
     public static Freno in(CheckService node) {
         return new Freno(Settings.of(node));
     }
 
-    /** Logs in with a token. Blanks and line ends do not matter. */
+    /** Returns a client that logs in with a bearer token. Whitespace and line breaks in the token are removed. */
     public Freno withToken(String token) {
-        // Java's error about any other character would show the token.
+        // Keep only printable ASCII, because the JDK's error about an invalid header would reveal the token.
         return new Freno(settings.withLogin("Bearer " + token.replaceAll("[^!-~]", "")));
     }
 
-    /** Logs in with a name and a password. */
+    /** Returns a client that logs in with a user name and password (HTTP basic authentication). */
     public Freno withUser(String name, String password) {
         return new Freno(settings.withLogin(Settings.basic(name + ":" + password)));
     }
 
-    /** Trusts servers, and shows certificates, as this context does; for addresses with {@code https}. */
+    /** Returns a client that uses this TLS context's trust store and client certificate for {@code https} addresses. */
     public Freno withTls(SSLContext context) {
         return new Freno(settings.withTls(context));
     }
 
-    /** How long a server may take to answer, before another one is asked; 2 seconds if nothing else is said. */
+    /** Returns a client that waits this long for a node's response before trying another node. The default is 2 s. */
     public Freno withTimeout(Duration time) {
         if (time.isNegative() || time.isZero()) {
             throw new IllegalArgumentException("no time to answer: " + time);
@@ -105,8 +106,8 @@ public final class Freno {
     }
 
     /**
-     * Lets apps write when freno has not answered for this long, until it answers again. Otherwise they wait. A refusal
-     * is an answer; a group without a leader gives none.
+     * Returns a client that fails open: once freno has not responded for this long, apps may write until freno responds
+     * again. By default, apps wait instead. A refusal counts as a response, but a "no leader" error does not.
      */
     public Freno withFailOpenAfter(Duration time) {
         if (time.isNegative()) {
@@ -115,86 +116,92 @@ public final class Freno {
         return new Freno(settings.withFailOpenAfter(time));
     }
 
-    /** Tells one more listener what happens. */
+    /** Returns a client that also notifies this listener of refusals, waits and outages. */
     public Freno withListener(ThrottleListener listener) {
         return new Freno(settings.withListener(listener));
     }
 
     /**
-     * For a job that writes in chunks.
+     * Creates a throttler for a job that writes in chunks.
      *
-     * @param app the job's name
-     * @param stores where it writes, such as {@code mysql/main1}; it may go on when it may write to all of them
+     * @param app the name of the job
+     * @param stores the stores that the job writes to, such as {@code mysql/main1}. All of them must allow each write
      */
     public Throttler throttler(String app, String... stores) {
         return new Throttler(this, app, List.of(stores));
     }
 
-    /** Whether the app may write to the store now. Does not wait until it may: {@link #throttler} is for that. */
+    /** Returns whether the app may write to the store now. To wait for permission, use {@link #throttler} instead. */
     public boolean isWritable(String app, String store) {
         return check(app, store).isWritable();
     }
 
-    /** The same with the reason. Comes within seconds, also where freno does not answer. */
+    /**
+     * Checks whether the app may write to the store now, and returns the result with its reason. Returns within
+     * seconds, even if freno does not respond.
+     */
     public Answer check(String app, String store) {
-        return answer(Question.write(app, store, false));
+        return checkBlocking(CheckRequest.write(app, store, false));
     }
 
-    /** The same without a thread that waits. It never fails. */
+    /** Checks asynchronously whether the app may write to the store. An outage yields an answer, not an exception. */
     public CompletableFuture<Answer> checkAsync(String app, String store) {
-        return gate(Question.write(app, store, false)).ask();
+        return sharedCheck(CheckRequest.write(app, store, false)).ask();
     }
 
     /**
-     * Whether the store's value, such as its lag in seconds, is at most this threshold: for jobs that read from
-     * replicas.
+     * Checks whether the store's metric value, such as its replication lag in seconds, is at most the given threshold.
+     * Intended for jobs that read from replicas.
      */
     public Answer checkRead(String app, String store, double threshold) {
-        return answer(Question.read(app, store, threshold));
+        return checkBlocking(CheckRequest.read(app, store, threshold));
     }
 
-    /** The value of the store, such as its lag in seconds, as far as freno knows it and tells this app. */
+    /**
+     * Returns the value of the store's first metric, usually the replication lag in seconds, or empty if freno does not
+     * report a value to this app.
+     */
     public OptionalDouble lag(String app, String store) {
         return checkRead(app, store, ANY_VALUE).firstValue();
     }
 
     /**
-     * Whether a server is alive at one of the addresses, as health checks of programs want to know. Comes within
-     * seconds.
+     * Returns whether a freno node responds at one of the addresses, for use in an application's health check. Returns
+     * within seconds.
      */
     public boolean isReachable() {
-        return respondent().isReachable();
+        return transport().isReachable();
     }
 
-    private Answer answer(Question question) {
-        CompletableFuture<Answer> answer = gate(question).ask();
+    private Answer checkBlocking(CheckRequest checkRequest) {
+        CompletableFuture<Answer> answer = sharedCheck(checkRequest).ask();
         try {
             return answer.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Answer.missing(question, "interrupted", false);
+            return Answer.missing(checkRequest, "interrupted", false);
         } catch (ExecutionException e) {
             throw new IllegalStateException("a defect of freno's client", e.getCause());
         }
     }
 
-    synchronized Gate gate(Question question) {
-        return gates.computeIfAbsent(question, asked -> new Gate(asked, respondent()));
+    synchronized SharedCheck sharedCheck(CheckRequest checkRequest) {
+        return sharedChecks.computeIfAbsent(checkRequest, key -> new SharedCheck(key, transport()));
     }
 
     Listeners listeners() {
         return new Listeners(settings.listeners());
     }
 
-    private synchronized Respondent respondent() {
-        if (respondent == null) {
+    private synchronized CheckTransport transport() {
+        if (transport == null) {
             CheckService local = settings.local();
-            respondent = local == null ? new Servers(settings) : new LocalRespondent(local, listeners());
+            transport = local == null ? new HttpTransport(settings) : new LocalTransport(local, listeners());
         }
-        return respondent;
+        return transport;
     }
 
-    /** Where it asks; without the login. */
+    /** Returns the addresses of the freno nodes, without credentials. */
     @Override
     public String toString() {
         return settings.toString();

@@ -7,17 +7,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads JSON strictly: what is not a whole value, and nothing else, is no answer of freno's. Objects become maps, without what is
- * null; arrays lists; numbers doubles.
+ * A strict, minimal JSON parser for freno's responses. The text must be exactly one complete value. Objects become
+ * maps, arrays become lists, numbers become doubles, and null values are dropped.
  */
 final class Json {
-    private static final int DEEPEST = 16;
+    private static final int MAX_DEPTH = 16;
     private static final String ESCAPES = "\"\\/bfnrt";
     private static final String ESCAPED = "\"\\/\b\f\n\r\t";
     private static final int HEX_DIGITS = 4;
 
     private final String text;
-    private int at;
+    private int position;
     private int depth;
 
     private Json(String text) {
@@ -25,90 +25,90 @@ final class Json {
     }
 
     /**
-     * The object that this text is.
+     * Parses text that consists of one JSON object.
      *
-     * @throws IllegalArgumentException if it is anything else
+     * @throws IllegalArgumentException if the text is anything else
      */
     static Map<String, Object> object(String text) {
         Json json = new Json(text);
-        Object value = json.value();
+        Object value = json.readValue();
         json.skipBlanks();
-        if (json.at < text.length() || !(value instanceof Map<?, ?>)) {
+        if (json.position < text.length() || !(value instanceof Map<?, ?>)) {
             throw json.unexpected();
         }
-        @SuppressWarnings("unchecked") // maps are only made below
+        @SuppressWarnings("unchecked") // this parser creates only maps with string keys
         Map<String, Object> object = (Map<String, Object>) value;
         return object;
     }
 
-    private @Nullable Object value() {
+    private @Nullable Object readValue() {
         skipBlanks();
-        if (++depth > DEEPEST || at == text.length()) {
+        if (++depth > MAX_DEPTH || position == text.length()) {
             throw unexpected();
         }
         Object value =
-                switch (text.charAt(at)) {
-                    case '{' -> members();
-                    case '[' -> elements();
-                    case '"' -> string();
-                    case 't' -> word("true", true);
-                    case 'f' -> word("false", false);
-                    case 'n' -> word("null", null);
-                    default -> number();
+                switch (text.charAt(position)) {
+                    case '{' -> readObject();
+                    case '[' -> readArray();
+                    case '"' -> readString();
+                    case 't' -> readLiteral("true", true);
+                    case 'f' -> readLiteral("false", false);
+                    case 'n' -> readLiteral("null", null);
+                    default -> readNumber();
                 };
         depth--;
         return value;
     }
 
-    private Map<String, Object> members() {
+    private Map<String, Object> readObject() {
         Map<String, Object> members = new LinkedHashMap<>();
-        at++;
-        if (!skip('}')) {
+        position++;
+        if (!skipIfNext('}')) {
             do {
                 skipBlanks();
-                String key = string();
+                String key = readString();
                 expect(':');
-                Object value = value();
+                Object value = readValue();
                 if (value != null) {
                     members.put(key, value);
                 }
-            } while (skip(','));
+            } while (skipIfNext(','));
             expect('}');
         }
         return members;
     }
 
-    private List<Object> elements() {
+    private List<Object> readArray() {
         List<Object> elements = new ArrayList<>();
-        at++;
-        if (!skip(']')) {
+        position++;
+        if (!skipIfNext(']')) {
             do {
-                Object value = value();
+                Object value = readValue();
                 if (value != null) {
                     elements.add(value);
                 }
-            } while (skip(','));
+            } while (skipIfNext(','));
             expect(']');
         }
         return elements;
     }
 
-    private String string() {
-        if (next() != '"') {
+    private String readString() {
+        if (nextChar() != '"') {
             throw unexpected();
         }
         StringBuilder string = new StringBuilder();
-        for (char c = next(); c != '"'; c = next()) {
-            string.append(c == '\\' ? escaped() : c);
+        for (char c = nextChar(); c != '"'; c = nextChar()) {
+            string.append(c == '\\' ? readEscape() : c);
         }
         return string.toString();
     }
 
-    private char escaped() {
-        char c = next();
-        if (c == 'u' && at + HEX_DIGITS <= text.length()) {
-            at += HEX_DIGITS;
-            return (char) Integer.parseInt(text, at - HEX_DIGITS, at, 16);
+    private char readEscape() {
+        char c = nextChar();
+        if (c == 'u' && position + HEX_DIGITS <= text.length()) {
+            position += HEX_DIGITS;
+            return (char) Integer.parseInt(text, position - HEX_DIGITS, position, 16);
         }
         int escape = ESCAPES.indexOf(c);
         if (escape < 0) {
@@ -117,49 +117,49 @@ final class Json {
         return ESCAPED.charAt(escape);
     }
 
-    private @Nullable Object word(String word, @Nullable Object meaning) {
-        if (!text.startsWith(word, at)) {
+    private @Nullable Object readLiteral(String word, @Nullable Object meaning) {
+        if (!text.startsWith(word, position)) {
             throw unexpected();
         }
-        at += word.length();
+        position += word.length();
         return meaning;
     }
 
-    private Double number() {
-        int from = at;
-        while (at < text.length() && "+-.eE0123456789".indexOf(text.charAt(at)) >= 0) {
-            at++;
+    private Double readNumber() {
+        int from = position;
+        while (position < text.length() && "+-.eE0123456789".indexOf(text.charAt(position)) >= 0) {
+            position++;
         }
-        return Double.valueOf(text.substring(from, at));
+        return Double.valueOf(text.substring(from, position));
     }
 
-    private char next() {
-        if (at == text.length()) {
+    private char nextChar() {
+        if (position == text.length()) {
             throw unexpected();
         }
-        return text.charAt(at++);
+        return text.charAt(position++);
     }
 
     private void expect(char expected) {
-        if (!skip(expected)) {
+        if (!skipIfNext(expected)) {
             throw unexpected();
         }
     }
 
-    private boolean skip(char wanted) {
+    private boolean skipIfNext(char wanted) {
         skipBlanks();
-        boolean found = at < text.length() && text.charAt(at) == wanted;
-        at += found ? 1 : 0;
+        boolean found = position < text.length() && text.charAt(position) == wanted;
+        position += found ? 1 : 0;
         return found;
     }
 
     private void skipBlanks() {
-        while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
-            at++;
+        while (position < text.length() && " \t\r\n".indexOf(text.charAt(position)) >= 0) {
+            position++;
         }
     }
 
     private IllegalArgumentException unexpected() {
-        return new IllegalArgumentException("no JSON at character " + at);
+        return new IllegalArgumentException("no JSON at character " + position);
     }
 }

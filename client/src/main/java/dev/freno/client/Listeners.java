@@ -6,34 +6,34 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** All listeners as one, of which none can do harm. */
+/** Forwards each event to all throttle listeners. An exception from a listener is logged and otherwise ignored. */
 record Listeners(List<ThrottleListener> all) implements ThrottleListener {
     private static final Logger LOG = System.getLogger(Freno.class.getPackageName());
 
     @Override
     public void refused(Answer answer) {
-        tell(listener -> listener.refused(answer));
+        notifyEach(listener -> listener.refused(answer));
     }
 
     @Override
     public void waited(Duration time, Answer why) {
-        tell(listener -> listener.waited(time, why));
+        notifyEach(listener -> listener.waited(time, why));
     }
 
     @Override
     public void failed(Answer answer) {
-        tell(listener -> listener.failed(answer));
+        notifyEach(listener -> listener.failed(answer));
     }
 
     @Override
     public void recovered(Duration outage) {
-        tell(listener -> listener.recovered(outage));
+        notifyEach(listener -> listener.recovered(outage));
     }
 
-    private void tell(Consumer<ThrottleListener> news) {
+    private void notifyEach(Consumer<ThrottleListener> event) {
         for (ThrottleListener listener : all) {
             try {
-                news.accept(listener);
+                event.accept(listener);
             } catch (RuntimeException e) {
                 LOG.log(Level.WARNING, "a listener failed: " + listener, e);
             }

@@ -1,8 +1,8 @@
 package dev.freno.client;
 
 /**
- * An app got no permission to write: its longest wait is over, or no waiting would help, since the store is not configured or the
- * login refused.
+ * Thrown when an app gets no permission to write, either because its maximum wait has expired, or because waiting
+ * cannot help: the store is not configured, or the login is refused.
  */
 public final class NotPermittedException extends RuntimeException {
     private final transient Answer answer;
@@ -12,7 +12,7 @@ public final class NotPermittedException extends RuntimeException {
         this.answer = answer;
     }
 
-    /** The refusal, or what there was in place of an answer. */
+    /** Returns the last refusal, or the {@link Answer#NO_ANSWER} result if freno did not respond. */
     public Answer answer() {
         return answer;
     }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Since when freno has not answered, and when to try it again: one question at a time, less and less often. All others need not
- * wait to learn that there is no answer.
+ * A circuit breaker for the time in which freno does not respond. During an outage, one trial request at a time is
+ * sent, with exponential backoff. All other checks fail at once instead of waiting for a timeout.
  *
  * <p>Thread-safe.
  */
@@ -17,70 +17,70 @@ final class Outage {
 
     private final long trialNanos;
 
-    /** Between two failures that are further apart freno may well have answered, had it been asked. */
+    /** Two failed requests further apart than this count as separate outages, as freno may have been up in between. */
     private final long gapNanos;
 
-    private boolean on;
+    private boolean inProgress;
     private long sinceNanos;
     private long failedNanos;
     private long nextNanos;
     private long pauseNanos;
 
     /**
-     * None.
+     * Creates a circuit breaker with no outage in progress.
      *
-     * @param trial how long a question can take
+     * @param trial the longest time that one trial request can take
      */
     Outage(Duration trial) {
         this.trialNanos = trial.toNanos();
         this.gapNanos = GAP_NANOS + trialNanos;
     }
 
-    /** Whether to ask now; who is told so must say how it ended. */
-    synchronized boolean mayAsk(long now) {
-        if (on && now < nextNanos) {
+    /** Returns whether a request may be sent now. If so, the caller must record the request's success or failure. */
+    synchronized boolean allowsRequest(long now) {
+        if (inProgress && now < nextNanos) {
             return false;
         }
         nextNanos = now + trialNanos;
         return true;
     }
 
-    synchronized boolean isOn() {
-        return on;
+    synchronized boolean isInProgress() {
+        return inProgress;
     }
 
-    /** For how long questions have had no answer; zero if there is one, or none was asked for a while. */
+    /** Returns the duration of the current outage, or zero if there is none or no request has failed recently. */
     synchronized Duration length(long now) {
-        return on && now - failedNanos <= gapNanos ? Duration.ofNanos(now - sinceNanos) : Duration.ZERO;
+        return inProgress && now - failedNanos <= gapNanos ? Duration.ofNanos(now - sinceNanos) : Duration.ZERO;
     }
 
     /**
-     * There was no answer.
+     * Records a request to which freno did not respond, and schedules the next trial.
      *
-     * @param missingNanos since when
-     * @return whether that is news
+     * @param missingNanos the time since which the response has been overdue
+     * @return whether this failure starts a new outage
      */
-    synchronized boolean failed(long missingNanos, long now) {
-        boolean news = !on;
-        if (news || now - failedNanos > gapNanos) {
+    synchronized boolean recordFailure(long missingNanos, long now) {
+        boolean isNewOutage = !inProgress;
+        if (isNewOutage || now - failedNanos > gapNanos) {
             sinceNanos = missingNanos;
             pauseNanos = FIRST_PAUSE_NANOS;
         }
-        on = true;
+        inProgress = true;
         failedNanos = now;
         nextNanos = now + ThreadLocalRandom.current().nextLong(pauseNanos / 2, pauseNanos);
         pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
-        return news;
+        return isNewOutage;
     }
 
     /**
-     * There was one.
+     * Records a response from freno, which ends any outage.
      *
-     * @return how long the outage took that this ends; zero if there was none
+     * @return the duration of the outage that has ended, or zero if there was none
      */
-    synchronized Duration answered(long now) {
-        Duration length = on ? Duration.ofNanos(now - sinceNanos) : Duration.ZERO;
-        on = false;
+    synchronized Duration recordSuccess(long now) {
+        Duration length = inProgress ? Duration.ofNanos(now - sinceNanos) : Duration.ZERO;
+        inProgress = false;
         return length;
     }
 }

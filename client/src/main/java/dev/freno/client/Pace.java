@@ -3,70 +3,71 @@ package dev.freno.client;
 import java.time.Duration;
 
 /**
- * How much of the time a job works, by the load of its stores: all of it up to half the load, then less and less, and not at all
- * while a store is about to refuse. So the lag settles near the threshold, where refusals alone would let it swing far beyond.
+ * Computes the pauses between a job's chunks from the load of its stores. Up to a load of 0.5 the job runs at full
+ * speed, then it pauses more and more, and above a load of 1 it stops. The replication lag thus settles near the
+ * threshold, whereas refusals alone would let the lag overshoot.
  *
- * <p>Thread-safe. It remembers when a store was busy.
+ * <p>Thread-safe. Remembers when a store was last overloaded.
  */
 final class Pace {
     private static final double FULL_SPEED_UP_TO = 0.5;
-    private static final double LEAST = 0.1;
+    private static final double MIN_SPEED = 0.1;
 
-    /** Longer chunks count as this long: whoever took longer has done something else than write. */
+    /** The cap on the chunk duration used to compute a pause. A job that took longer was not only writing. */
     private static final long LONGEST_CHUNK_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**
-     * A replica that was behind may still be slow, and its lag tells so only after more was written than it can take. So a job goes on at
-     * less than a third of the speed it had, and doubles it within this time.
+     * The time in which a job doubles its speed again after an overload has cut the speed to 30%. The ramp is needed
+     * because a replica that has caught up may still be slow, and its lag only shows that after too much was written.
      */
     private static final double DOUBLING_NANOS = Duration.ofMillis(800).toNanos();
 
-    private static final double SLOWER = 0.3;
+    private static final double SLOWDOWN_FACTOR = 0.3;
 
-    /** Looks that are no further apart than this see the same trouble. */
-    private static final long SAME_NANOS = Duration.ofMillis(500).toNanos();
+    /** Overloads that are observed within this time of each other count as one, and slow the job only once. */
+    private static final long SAME_OVERLOAD_NANOS = Duration.ofMillis(500).toNanos();
 
     private double speed = 1;
-    private long busyNanos = System.nanoTime() - SAME_NANOS;
+    private long busyNanos = System.nanoTime() - SAME_OVERLOAD_NANOS;
 
-    /** A store is behind, or about to be. */
-    void isBusy() {
-        isBusy(System.nanoTime());
+    /** Slows the job down, because a store is above its threshold or about to be. */
+    void recordOverload() {
+        recordOverload(System.nanoTime());
     }
 
-    synchronized void isBusy(long nowNanos) {
-        if (nowNanos - busyNanos >= SAME_NANOS) {
-            speed = Math.max(LEAST, speed(nowNanos) * SLOWER);
+    synchronized void recordOverload(long nowNanos) {
+        if (nowNanos - busyNanos >= SAME_OVERLOAD_NANOS) {
+            speed = Math.max(MIN_SPEED, speed(nowNanos) * SLOWDOWN_FACTOR);
         }
         busyNanos = nowNanos;
     }
 
-    /** It was, until now. */
-    synchronized void wasBusy() {
+    /** Records that an overload lasted until now, so that the job's speed only starts to recover from now. */
+    synchronized void recordOverloadEnd() {
         busyNanos = System.nanoTime();
     }
 
-    /** The share of the time that is worth trying, within 0.1 and 1. */
+    /** Returns the fraction of time, from 0.1 to 1, that the job may work while it ramps up after an overload. */
     synchronized double speed(long nowNanos) {
         return Math.min(1, speed * Math.pow(2, (nowNanos - busyNanos) / DOUBLING_NANOS));
     }
 
-    /** How long to rest now after a chunk that took this long. */
+    /** Returns the pause to take after a chunk of the given duration, at the job's current speed. */
     long restNanos(long chunkNanos, double load) {
         return restNanos(chunkNanos, load, speed(System.nanoTime()));
     }
 
-    /** The share of the time, within 0.1 and 1. */
-    static double share(double load) {
-        return load <= FULL_SPEED_UP_TO ? 1 : Math.max(LEAST, (1 - load) / (1 - FULL_SPEED_UP_TO));
+    /** Returns the fraction of time, from 0.1 to 1, that a job may work at the given store load. */
+    static double workShareAt(double load) {
+        return load <= FULL_SPEED_UP_TO ? 1 : Math.max(MIN_SPEED, (1 - load) / (1 - FULL_SPEED_UP_TO));
     }
 
-    /** How long to rest after a chunk that took this long; without end where the load is above 1. */
+    /** Returns the pause to take after a chunk of the given duration, or Long.MAX_VALUE if the load is above 1. */
     static long restNanos(long chunkNanos, double load, double speed) {
         if (load > 1) {
             return Long.MAX_VALUE;
         }
-        double share = Math.min(share(load), speed);
+        double share = Math.min(workShareAt(load), speed);
         return (long) (Math.min(chunkNanos, LONGEST_CHUNK_NANOS) * (1 / share - 1));
     }
 }

@@ -9,119 +9,124 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permission for one chunk. It comes when all stores can be written to, and after the rest that their load asks for. Who
- * cancels it waits no longer.
+ * The future permission to write one chunk. The future completes when all stores allow writes and the pause that their
+ * load requires has passed. Cancel the future to stop waiting.
  */
 final class Permission extends CompletableFuture<Void> {
-    /** Loads and verdicts change: rest no longer before looking again. */
+    /** The longest pause before the stores are checked again, because their load may change during the pause. */
     private static final long LONGEST_REST_NANOS = Duration.ofMillis(50).toNanos();
 
-    private final List<Gate> gates;
+    private final List<SharedCheck> sharedChecks;
     private final Listeners listeners;
     private final @Nullable Pace pace;
     private final long chunkNanos;
     private final long longestWaitNanos;
     private final long askedNanos = System.nanoTime();
-    /** What a rest counts from. A store that was over the edge has not rested yet. */
+    /** The start of the pause between chunks. The pause starts over while a store's load is above 1. */
     private volatile long restingNanos = askedNanos;
 
-    private volatile @Nullable CompletableFuture<?> turn;
-    private volatile @Nullable Answer why;
+    private volatile @Nullable CompletableFuture<?> pendingWait;
+    private volatile @Nullable Answer waitReason;
 
     /**
-     * Not yet asked for.
+     * Prepares the permission. No check is sent before {@link #ask()}.
      *
-     * @param pace how long to rest where a store is near its threshold; null for never
-     * @param chunkNanos how long the chunk before took
+     * @param pace computes the pause when a store is near its threshold, or null for no pauses
+     * @param chunkNanos the duration of the previous chunk
      */
-    Permission(List<Gate> gates, Listeners listeners, @Nullable Pace pace, long chunkNanos, long longestWaitNanos) {
+    Permission(
+            List<SharedCheck> sharedChecks,
+            Listeners listeners,
+            @Nullable Pace pace,
+            long chunkNanos,
+            long longestWaitNanos) {
         this.pace = pace;
-        this.gates = gates;
+        this.sharedChecks = sharedChecks;
         this.listeners = listeners;
         this.chunkNanos = chunkNanos;
         this.longestWaitNanos = longestWaitNanos;
     }
 
-    /** Asks about all stores, as often as it takes. */
+    /** Checks all stores, repeatedly if necessary, until all of them allow the write. */
     void ask() {
         ask(0, null);
     }
 
-    private void ask(int index, @Nullable Answer nearest) {
+    private void ask(int index, @Nullable Answer busiest) {
         if (isDone()) {
             return;
         }
-        if (index == gates.size()) {
-            allowed(nearest);
+        if (index == sharedChecks.size()) {
+            onAllowed(busiest);
             return;
         }
-        Gate gate = gates.get(index);
-        then(gate.ask(), answer -> {
+        SharedCheck sharedCheck = sharedChecks.get(index);
+        continueWith(sharedCheck.ask(), answer -> {
             if (answer.isWritable()) {
-                ask(index + 1, nearest == null || answer.load() > nearest.load() ? answer : nearest);
+                ask(index + 1, busiest == null || answer.load() > busiest.load() ? answer : busiest);
             } else {
-                refused(gate, answer);
+                onRefused(sharedCheck, answer);
             }
         });
     }
 
-    private <T> void then(CompletableFuture<T> source, Consumer<T> next) {
+    private <T> void continueWith(CompletableFuture<T> source, Consumer<T> next) {
         var unused = source.thenAccept(next).exceptionally(defect -> {
             completeExceptionally(defect);
             return null;
         });
     }
 
-    private void refused(Gate gate, Answer answer) {
-        why = answer;
+    private void onRefused(SharedCheck sharedCheck, Answer answer) {
+        waitReason = answer;
         long leftNanos = askedNanos + longestWaitNanos - System.nanoTime();
-        if (leftNanos <= 0 || gate.isHopeless(answer)) {
+        if (leftNanos <= 0 || sharedCheck.isPermanentRefusal(answer)) {
             completeExceptionally(new NotPermittedException(answer));
             return;
         }
         if (pace != null && answer.load() > 1) {
-            pace.isBusy();
+            pace.recordOverload();
         }
-        CompletableFuture<Optional<Answer>> waiting = gate.await();
-        turn = waiting;
+        CompletableFuture<Optional<Answer>> waiting = sharedCheck.await();
+        pendingWait = waiting;
         if (isDone()) {
             waiting.cancel(false);
         }
         CompletableFuture<Optional<Answer>> limited = waiting.copy().orTimeout(leftNanos, TimeUnit.NANOSECONDS);
-        then(limited.exceptionally(late -> Optional.empty()), permission -> {
+        continueWith(limited.exceptionally(late -> Optional.empty()), permission -> {
             waiting.cancel(false);
             if (pace != null && answer.load() > 1) {
-                pace.wasBusy();
+                pace.recordOverloadEnd();
                 restingNanos = System.nanoTime();
             }
-            if (permission.isPresent() && gates.size() == 1) {
-                allowed(permission.get());
+            if (permission.isPresent() && sharedChecks.size() == 1) {
+                onAllowed(permission.get());
             } else {
                 ask();
             }
         });
     }
 
-    private void allowed(@Nullable Answer nearest) {
-        long left = pace == null || nearest == null ? 0 : restNanos(pace, nearest.load());
+    private void onAllowed(@Nullable Answer busiest) {
+        long left = pace == null || busiest == null ? 0 : remainingPauseNanos(pace, busiest.load());
         if (left > 0) {
-            why = why == null ? nearest : why;
+            waitReason = waitReason == null ? busiest : waitReason;
             CompletableFuture.delayedExecutor(Math.min(left, LONGEST_REST_NANOS), TimeUnit.NANOSECONDS)
                     .execute(this::ask);
             return;
         }
-        Answer reason = why;
+        Answer reason = waitReason;
         if (reason != null) {
             listeners.waited(Duration.ofNanos(System.nanoTime() - askedNanos), reason);
         }
         complete(null);
     }
 
-    /** How much longer to rest. */
-    private long restNanos(Pace pace, double load) {
+    /** Returns the remaining pause before the next chunk, limited by the maximum wait. */
+    private long remainingPauseNanos(Pace pace, double load) {
         long now = System.nanoTime();
         if (load > 1) {
-            pace.isBusy();
+            pace.recordOverload();
             restingNanos = now;
         }
         long rest = pace.restNanos(chunkNanos, load) - (now - restingNanos);
@@ -131,12 +136,12 @@ final class Permission extends CompletableFuture<Void> {
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
         boolean cancelled = super.cancel(mayInterruptIfRunning);
-        leave();
+        cancelPendingWait();
         return cancelled;
     }
 
-    private void leave() {
-        CompletableFuture<?> waiting = turn;
+    private void cancelPendingWait() {
+        CompletableFuture<?> waiting = pendingWait;
         if (waiting != null) {
             waiting.cancel(false);
         }

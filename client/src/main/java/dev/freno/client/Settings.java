@@ -11,17 +11,17 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to ask, and what to do without an answer.
+ * The client's connection settings, and its behavior when freno does not respond.
  *
  * <p>Immutable.
  *
- * @param servers where nodes of one group listen: addresses without a slash at the end
- * @param login the value of {@code Authorization}, null where there is no login
- * @param tls null for the JVM's own
- * @param timeout how long an answer may take, besides the time that the question says to wait
- * @param failOpenAfter after how long without an answer apps may write all the same; null for never
- * @param listeners in the order in which they are told
- * @param local answers instead of servers; null where these do
+ * @param servers the URLs of the nodes of one freno group, without a trailing slash
+ * @param login the value of the {@code Authorization} header, or null for no login
+ * @param tls the TLS context, or null for the JVM's default
+ * @param timeout the timeout for a response, not counting the time for which the server may hold the request
+ * @param failOpenAfter the outage duration after which apps may write anyway, or null for never
+ * @param listeners the listeners, in the order in which they are notified
+ * @param local the in-process node that handles checks instead of the servers, or null
  */
 record Settings(
         List<URI> servers,
@@ -34,12 +34,14 @@ record Settings(
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** For these addresses; a login in one of them is that for all. */
+    /**
+     * Creates default settings for these node addresses. The first credentials in an address are used for all nodes.
+     */
     static Settings of(List<String> addresses) {
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("freno's address is missing, such as http://freno.example.com:9777");
         }
-        List<URI> uris = addresses.stream().map(Settings::uri).toList();
+        List<URI> uris = addresses.stream().map(Settings::parseAddress).toList();
         String login = uris.stream()
                 .map(URI::getUserInfo)
                 .filter(user -> user != null)
@@ -54,7 +56,7 @@ record Settings(
         return new Settings(List.of(), null, null, TIMEOUT, null, List.of(), local);
     }
 
-    private static URI uri(String address) {
+    private static URI parseAddress(String address) {
         URI uri;
         try {
             uri = URI.create(address.strip());
@@ -79,7 +81,7 @@ record Settings(
                 + uri.getRawPath().replaceFirst("/+$", ""));
     }
 
-    /** By name and password, with a colon between them. */
+    /** Builds the HTTP basic {@code Authorization} value from "user:password". */
     static String basic(String user) {
         return "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8));
     }
@@ -106,7 +108,7 @@ record Settings(
         return new Settings(servers, login, tls, timeout, failOpenAfter, List.copyOf(all), local);
     }
 
-    /** Without the login. */
+    /** Describes the addresses of the freno nodes, without credentials. */
     @Override
     public String toString() {
         return local == null ? "freno at " + servers : "freno in this process";

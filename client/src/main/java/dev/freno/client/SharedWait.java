@@ -14,82 +14,89 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until an app may write to a store, on behalf of all its threads, with one question at a time. A server that knows {@code
- * wait} answers when it is so; one that does not refuses at once, and is asked again after a pause. How long a refusal took tells
- * one from the other each time.
+ * Waits until an app may write to a store, on behalf of all of the app's threads, with one request at a time. A server
+ * that supports the {@code wait} parameter holds the request until writes are allowed. A server without that support
+ * refuses at once, so the request is repeated after a pause, measured from when it was sent.
  *
- * <p>Thread-safe. Ends with the permission, or when nobody waits any more.
+ * <p>Thread-safe. The wait ends when permission is granted, or when no thread is waiting any more.
  */
 final class SharedWait {
     private static final Logger LOG = System.getLogger(Freno.class.getPackageName());
 
-    /** How long a server may keep a question. One that dies meanwhile is noticed after this time and the timeout. */
-    private static final Duration ASK_FOR = Duration.ofSeconds(5);
+    /**
+     * How long a server may hold a request. If the server dies, the client notices after this time plus the timeout.
+     */
+    private static final Duration LONG_POLL = Duration.ofSeconds(5);
 
     private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(250).toNanos();
     private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** All who wait are let go within this time, and no faster than one in {@link #GAP_NANOS}. */
+    /** Waiting threads are released {@link #GAP_NANOS} apart, or faster if needed to release all within this time. */
     private static final long RELEASE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long GAP_NANOS = Duration.ofMillis(10).toNanos();
     private static final long LOG_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private final Question question;
-    private final Respondent respondent;
-    private final HeldTime held;
-    private final Predicate<Answer> isHopeless;
+    private final CheckRequest checkRequest;
+    private final CheckTransport transport;
+    private final WaitStatistics held;
+    private final Predicate<Answer> isPermanentRefusal;
     private final long beganNanos = System.nanoTime();
     private final List<CompletableFuture<Optional<Answer>>> waiting = new ArrayList<>();
     private boolean begun;
     private boolean over;
-    private volatile @Nullable CompletableFuture<Answer> asked;
+    private volatile @Nullable CompletableFuture<Answer> pendingRequest;
     private volatile long pauseNanos = FIRST_PAUSE_NANOS;
-    private volatile String logged = "";
+    private volatile String loggedReason = "";
 
-    /** What it waits for; empty where freno has not said it. */
+    /** The host or rule that the app is waiting for, or empty if freno has not reported one. */
     private volatile String cause;
 
     /**
-     * Nobody waits yet.
+     * Creates a wait that no thread has joined yet.
      *
-     * @param held takes note of this wait when it is over
-     * @param cause what it waits for
-     * @param isHopeless whether a refusal ends the wait
+     * @param held records the duration of this wait when it ends
+     * @param cause the host or rule that the app is waiting for
+     * @param isPermanentRefusal tests whether a refusal is permanent, which ends the wait
      */
-    SharedWait(Question question, Respondent respondent, HeldTime held, String cause, Predicate<Answer> isHopeless) {
-        this.question = question;
-        this.respondent = respondent;
+    SharedWait(
+            CheckRequest checkRequest,
+            CheckTransport transport,
+            WaitStatistics held,
+            String cause,
+            Predicate<Answer> isPermanentRefusal) {
+        this.checkRequest = checkRequest;
+        this.transport = transport;
         this.held = held;
         this.cause = cause;
-        this.isHopeless = isHopeless;
+        this.isPermanentRefusal = isPermanentRefusal;
     }
 
     synchronized boolean isOver() {
         return over;
     }
 
-    /** Waits here. The permission goes to one thread; the others learn, one after the other, that it is worth asking again. */
+    /** Joins the wait. One thread receives the permission; the others receive an empty result in turn, and recheck. */
     CompletableFuture<Optional<Answer>> join() {
-        CompletableFuture<Optional<Answer>> turn = new CompletableFuture<>();
-        if (!add(turn)) {
+        CompletableFuture<Optional<Answer>> waiter = new CompletableFuture<>();
+        if (!addWaiter(waiter)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        var unused = turn.whenComplete((answer, failure) -> {
-            if (turn.isCancelled()) {
+        var unused = waiter.whenComplete((answer, failure) -> {
+            if (waiter.isCancelled()) {
                 leave();
             }
         });
-        return turn;
+        return waiter;
     }
 
-    private boolean add(CompletableFuture<Optional<Answer>> turn) {
+    private boolean addWaiter(CompletableFuture<Optional<Answer>> waiter) {
         boolean first;
         synchronized (this) {
             if (over) {
                 return false;
             }
-            waiting.add(turn);
+            waiting.add(waiter);
             first = !begun;
             begun = true;
         }
@@ -111,7 +118,7 @@ final class SharedWait {
     }
 
     private void cancelIfOver() {
-        CompletableFuture<Answer> request = asked;
+        CompletableFuture<Answer> request = pendingRequest;
         if (request != null && isOver()) {
             request.cancel(true);
         }
@@ -123,96 +130,104 @@ final class SharedWait {
         }
         try {
             long sentNanos = System.nanoTime();
-            CompletableFuture<Answer> request = respondent.ask(question, ASK_FOR);
-            asked = request;
+            CompletableFuture<Answer> request = transport.ask(checkRequest, LONG_POLL);
+            pendingRequest = request;
             cancelIfOver();
-            var unused = request.thenAccept(answer -> answered(answer, sentNanos))
+            var unused = request.thenAccept(answer -> onAnswer(answer, sentNanos))
                     .exceptionally(failure -> {
-                        failed(failure);
+                        onRequestFailed(failure);
                         return null;
                     });
         } catch (Throwable failure) {
-            failed(failure);
+            onRequestFailed(failure);
         }
     }
 
-    /** By a defect or a lack of memory: then those who wait ask again themselves. If nobody is left, it was cancelled. */
-    private void failed(Throwable failure) {
+    /**
+     * Handles a request that failed because of a bug or lack of memory, by releasing the waiting threads to check
+     * again. If the wait is already over, the failure is only the request's cancellation.
+     */
+    private void onRequestFailed(Throwable failure) {
         if (!isOver()) {
             release(Optional.empty());
-            LOG.log(Level.WARNING, question.app() + " asks again: a question to freno failed", failure);
+            LOG.log(Level.WARNING, checkRequest.app() + " asks again: a question to freno failed", failure);
         }
     }
 
-    private void answered(Answer answer, long sentNanos) {
+    private void onAnswer(Answer answer, long sentNanos) {
         if (answer.isWritable()) {
             release(Optional.of(answer));
-        } else if (isHopeless.test(answer)) {
+        } else if (isPermanentRefusal.test(answer)) {
             release(Optional.empty());
         } else {
             cause = answer.cause();
-            log(answer);
-            askAgain(sentNanos);
+            logRefusal(answer);
+            scheduleRetry(sentNanos);
         }
     }
 
-    private void askAgain(long sentNanos) {
+    private void scheduleRetry(long sentNanos) {
         long pause = ThreadLocalRandom.current().nextLong(pauseNanos / 2, pauseNanos);
         pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
         long rest = sentNanos + pause - System.nanoTime();
-        later(rest).execute(this::ask);
+        delayedExecutor(rest).execute(this::ask);
     }
 
-    private static Executor later(long nanos) {
+    private static Executor delayedExecutor(long nanos) {
         return CompletableFuture.delayedExecutor(Math.max(0, nanos), TimeUnit.NANOSECONDS);
     }
 
     private void release(Optional<Answer> answer) {
-        List<CompletableFuture<Optional<Answer>>> turns;
+        List<CompletableFuture<Optional<Answer>>> waiters;
         synchronized (this) {
             if (!over) {
                 held.add(beganNanos, System.nanoTime(), cause);
             }
             over = true;
-            turns = List.copyOf(waiting);
+            waiters = List.copyOf(waiting);
             waiting.clear();
         }
         logEnd(System.nanoTime());
-        long gap = Math.min(GAP_NANOS, RELEASE_NANOS / Math.max(1, turns.size()));
-        for (int i = 1; i < turns.size(); i++) {
-            CompletableFuture<Optional<Answer>> turn = turns.get(i);
-            later(i * gap).execute(() -> turn.complete(Optional.empty()));
+        long gap = Math.min(GAP_NANOS, RELEASE_NANOS / Math.max(1, waiters.size()));
+        for (int i = 1; i < waiters.size(); i++) {
+            CompletableFuture<Optional<Answer>> waiter = waiters.get(i);
+            delayedExecutor(i * gap).execute(() -> waiter.complete(Optional.empty()));
         }
-        if (!turns.isEmpty()) {
-            turns.get(0).complete(answer);
+        if (!waiters.isEmpty()) {
+            waiters.get(0).complete(answer);
         }
     }
 
-    /** Says why a job stands still, once for each reason, unless it goes on soon. */
-    private void log(Answer answer) {
-        if (System.nanoTime() - beganNanos > LOG_AFTER_NANOS && !answer.reason().equals(logged)) {
-            logged = answer.reason();
+    /** Logs why a job is blocked, once the wait exceeds five seconds, and again whenever the reason changes. */
+    private void logRefusal(Answer answer) {
+        if (System.nanoTime() - beganNanos > LOG_AFTER_NANOS && !answer.reason().equals(loggedReason)) {
+            loggedReason = answer.reason();
             LOG.log(Level.INFO, answer.toString());
         }
     }
 
-    /** Where it was said that the job stands still, also that it goes on. Many short waits come to much in an hour, too. */
+    /** Logs that a job continues, if its wait was logged. Otherwise logs an hourly summary if short waits add up. */
     private void logEnd(long nowNanos) {
-        boolean isWorthTelling = held.isWorthTelling(nowNanos);
-        if (!logged.isEmpty()) {
+        boolean isSummaryDue = held.isSummaryDue(nowNanos);
+        if (!loggedReason.isEmpty()) {
             LOG.log(
                     Level.INFO,
                     "{0} goes on at {1}, after {2} s. It was held {3}",
-                    question.app(),
-                    question.store(),
-                    seconds(),
-                    held.text(nowNanos));
-        } else if (isWorthTelling) {
-            LOG.log(Level.INFO, "{0} was held at {1} {2}", question.app(), question.store(), held.text(nowNanos));
+                    checkRequest.app(),
+                    checkRequest.store(),
+                    elapsedSeconds(),
+                    held.summarize(nowNanos));
+        } else if (isSummaryDue) {
+            LOG.log(
+                    Level.INFO,
+                    "{0} was held at {1} {2}",
+                    checkRequest.app(),
+                    checkRequest.store(),
+                    held.summarize(nowNanos));
         }
     }
 
-    private long seconds() {
+    private long elapsedSeconds() {
         return Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds();
     }
 }

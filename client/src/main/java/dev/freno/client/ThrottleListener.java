@@ -3,29 +3,29 @@ package dev.freno.client;
 import java.time.Duration;
 
 /**
- * Told what happens to the apps of a {@link Freno}. Calls come from any thread, also from several at once, and must return soon:
- * permissions wait for them. What they throw is logged and changes nothing.
+ * Receives the throttling events of a {@link Freno} client. Methods are called from any thread, also concurrently, and
+ * must return quickly because they delay permissions. Exceptions are logged and otherwise ignored.
  */
 public interface ThrottleListener {
 
-    /** freno answered, and the app may not write. While an app waits, this comes again every few seconds. */
+    /** Called when freno refuses a check. While an app is waiting, the call repeats every few seconds. */
     default void refused(Answer answer) {}
 
     /**
-     * An app had to wait for its permission, which it has now.
+     * Called when an app receives permission to write after having to wait.
      *
-     * @param time how long
-     * @param why the last refusal; an answer that allows to write if it waited only to spare a store that is near its threshold
+     * @param time the duration of the wait
+     * @param why the last refusal, or a writable answer if the app only paused because a store was near its threshold
      */
     default void waited(Duration time, Answer why) {}
 
-    /** There was no answer, or nobody who could decide. */
+    /** Called when a check fails because no freno node responded, or because the group has no leader. */
     default void failed(Answer answer) {}
 
     /**
-     * freno answers again.
+     * Called when freno responds again after an outage.
      *
-     * @param outage for how long it did not
+     * @param outage the duration of the outage
      */
     default void recovered(Duration outage) {}
 }

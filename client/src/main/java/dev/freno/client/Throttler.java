@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Lets a job write only while freno says so. Break the work into chunks of a fraction of a second, and ask before each:
+ * Lets a job write only while freno allows it. Break the work into chunks that take a fraction of a second, and wait
+ * for permission before each chunk:
  *
  * <pre>{@code
  * while (more) {
@@ -16,8 +17,8 @@ import java.util.concurrent.ExecutionException;
  * }
  * }</pre>
  *
- * <p>Ask outside of transactions: a job that waits in one keeps its locks. Share it among threads, or make one for each; threads
- * that ask the same share their answers in any case.
+ * <p>Wait outside of transactions, because a waiting transaction keeps its locks. Threads may share a throttler or have
+ * one each; in both cases, threads that send the same check share freno's responses.
  *
  * <p>Immutable and thread-safe.
  */
@@ -28,7 +29,7 @@ public final class Throttler {
     private final String app;
     private final List<String> stores;
     private final Options options;
-    private final List<Gate> gates;
+    private final List<SharedCheck> sharedChecks;
     private final Pace pace = new Pace();
     private final ThreadLocal<Long> permittedNanos = new ThreadLocal<>();
 
@@ -36,7 +37,7 @@ public final class Throttler {
         static final Options DEFAULT = new Options(false, true, FOREVER);
     }
 
-    /** What to do with a part of the work. */
+    /** The callback that processes one chunk of items for {@link Throttler#forEachChunk}. */
     @FunctionalInterface
     public interface Chunk<T, E extends Exception> {
         void run(List<T> items) throws E;
@@ -54,26 +55,29 @@ public final class Throttler {
         this.app = app;
         this.stores = stores;
         this.options = options;
-        this.gates = stores.stream()
-                .map(store -> freno.gate(Question.write(app, store, options.lowPriority())))
+        this.sharedChecks = stores.stream()
+                .map(store -> freno.sharedCheck(CheckRequest.write(app, store, options.lowPriority())))
                 .toList();
     }
 
-    /** With low priority: it is held back while apps with normal priority wait for the same store. */
+    /** Returns a low-priority throttler, which is held back while normal-priority apps wait for the same store. */
     public Throttler withLowPriority() {
         return with(new Options(true, options.paced(), options.longestWait()));
     }
 
     /**
-     * At full speed until the store refuses. Otherwise a job rests the more between its chunks, the nearer the store is to its
-     * threshold: from half the threshold on, for up to nine times as long as a chunk takes, and until the load falls where the store
-     * is about to refuse.
+     * Returns a throttler that runs at full speed until freno refuses a check. By default, a job pauses between chunks
+     * once a store reaches half its threshold. The pause grows to nine times the duration of a chunk, and lasts until
+     * the load falls if the store is about to be throttled.
      */
     public Throttler withoutPace() {
         return with(new Options(options.lowPriority(), false, options.longestWait()));
     }
 
-    /** Gives up with a {@link NotPermittedException} where a permission takes longer than this. Without it, a job waits forever. */
+    /**
+     * Returns a throttler that throws {@link NotPermittedException} if a permission takes longer than this. By default,
+     * a job waits forever.
+     */
     public Throttler withLongestWait(Duration longestWait) {
         if (longestWait.isNegative() || longestWait.compareTo(FOREVER) > 0) {
             throw new IllegalArgumentException("no time to wait: " + longestWait);
@@ -86,12 +90,12 @@ public final class Throttler {
     }
 
     /**
-     * Returns when the app may write to all its stores, now. It rests by the time since this thread's last permission, which it
-     * takes for that of a chunk.
+     * Blocks until the app may write to all of its stores. The time since this thread's previous permission is taken as
+     * the duration of the last chunk, from which the pause between chunks is computed.
      *
-     * @throws InterruptedException at once if the thread is interrupted, also if it was before
-     * @throws NotPermittedException if the longest wait is over, or no waiting helps: the store is not configured or the login is
-     *     refused, and never was anything else
+     * @throws InterruptedException if the thread is interrupted before or during the wait
+     * @throws NotPermittedException if the maximum wait has expired, or if the store is not configured or the login is
+     *     refused and no earlier check was accepted
      */
     public void awaitPermission() throws InterruptedException {
         Long permitted = permittedNanos.get();
@@ -99,9 +103,9 @@ public final class Throttler {
     }
 
     /**
-     * The same for those who measure the time of their chunks themselves.
+     * Blocks until the app may write to all of its stores, for callers that time their chunks themselves.
      *
-     * @param lastChunk how long the chunk before this one took; zero for the first
+     * @param lastChunk the duration of the previous chunk, or zero before the first chunk
      */
     public void awaitPermission(Duration lastChunk) throws InterruptedException {
         if (Thread.interrupted()) {
@@ -122,14 +126,14 @@ public final class Throttler {
     }
 
     /**
-     * The same without a thread that waits: completes when the app may write, and fails as {@link #awaitPermission()} does. Cancel it
-     * to wait no longer.
+     * Returns a future that completes when the app may write, or fails with the {@link NotPermittedException} that
+     * {@link #awaitPermission()} would throw. Cancel the future to stop waiting.
      *
-     * @param lastChunk how long the chunk before this one took; zero for the first
+     * @param lastChunk the duration of the previous chunk, or zero before the first chunk
      */
     public CompletableFuture<Void> permission(Duration lastChunk) {
         Permission permission = new Permission(
-                gates,
+                sharedChecks,
                 freno.listeners(),
                 options.paced() ? pace : null,
                 lastChunk.toNanos(),
@@ -139,11 +143,11 @@ public final class Throttler {
     }
 
     /**
-     * Does the work in chunks, and asks before each.
+     * Processes items in chunks, and waits for permission to write before each chunk.
      *
-     * @param items what there is to do; read as the work goes on
-     * @param size how many items a chunk has
-     * @param work does a chunk
+     * @param items the items to process, which are read lazily
+     * @param size the maximum number of items in a chunk
+     * @param work processes one chunk
      */
     public <T, E extends Exception> void forEachChunk(Iterable<? extends T> items, int size, Chunk<T, E> work)
             throws InterruptedException, E {
@@ -168,7 +172,7 @@ public final class Throttler {
         work.run(chunk);
     }
 
-    /** The app and its stores. */
+    /** Returns the names of the app and its stores, such as "archiver on mysql/main1". */
     @Override
     public String toString() {
         return app + " on " + String.join(", ", stores);

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** How the client names itself to servers, with its version. */
+/** The client's HTTP User-Agent header, which contains the versions of the client and of Java. */
 final class UserAgent {
     static final String TEXT =
             "freno-client/" + version() + " Java/" + Runtime.version().feature();

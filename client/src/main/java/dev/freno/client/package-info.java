@@ -1,8 +1,11 @@
 /**
- * Asks a freno service whether an app may write to a store now. Begin with {@link dev.freno.client.Freno}.
+ * The Java client, which checks with a freno service whether an app may write to a store now. Start with
+ * {@link dev.freno.client.Freno}.
  *
- * <p>It reads the public HTTP interface, and nothing of the server's own. Checks are asked by GET: the same answer that allows or
- * refuses then says why, and how near the store is to its threshold.
+ * <p>The client uses only freno's public HTTP API. For example, before each chunk of the app "archiver" it sends
+ * {@code GET /check/archiver/mysql/main1}. Status 200 allows the write. After status 429, the client repeats the check
+ * with {@code ?wait=5000ms}, so that the server responds as soon as the replicas have caught up. The client uses GET
+ * rather than HEAD, because the body gives the reason and shows how close the store is to its threshold.
  */
 @NullMarked
 package dev.freno.client;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AnswerTest {
-    private static final Question QUESTION = Question.write("archiver", "mysql/main1", false);
+    private static final CheckRequest QUESTION = CheckRequest.write("archiver", "mysql/main1", false);
 
     private static Answer answer(int status, String body) {
         return Answer.of(QUESTION, status, body.replace('\'', '"'));

@@ -13,11 +13,12 @@ class GateTest {
     })
     void validNanos_isShortWhereTheReplicaMayBeFallingBehind(double value, double load, long millis) {
         Answer permission = Answer.of(
-                Question.write("a", "mysql/m", false),
+                CheckRequest.write("a", "mysql/m", false),
                 200,
                 "{\"StatusCode\":200,\"Value\":%s,\"Threshold\":1,\"Reason\":\"OK\",\"AgeMillis\":20,\"Load\":%s}"
                         .formatted(value, load));
 
-        assertThat(Duration.ofNanos(Gate.validNanos(permission)).toMillis()).isBetween(millis - 1, millis);
+        assertThat(Duration.ofNanos(SharedCheck.validNanos(permission)).toMillis())
+                .isBetween(millis - 1, millis);
     }
 }

@@ -16,22 +16,22 @@ class OutageTest {
     /** A job that asked at 02:00 and at 02:10, each time in a short restart, wrote without an answer: ten minutes were "over". */
     @Test
     void length_whenNothingWasAskedForLong_isZero() {
-        outage.failed(START, START + SECOND);
+        outage.recordFailure(START, START + SECOND);
         long later = START + 600 * SECOND;
         assertThat(outage.length(later)).isZero();
 
-        outage.failed(later, later + 2 * SECOND);
+        outage.recordFailure(later, later + 2 * SECOND);
         assertThat(outage.length(later + 3 * SECOND)).isEqualTo(Duration.ofSeconds(3));
-        assertThat(outage.answered(later + 600 * SECOND)).isEqualTo(Duration.ofSeconds(600));
+        assertThat(outage.recordSuccess(later + 600 * SECOND)).isEqualTo(Duration.ofSeconds(600));
     }
 
     @Test
     void length_whileQuestionsFail_isThatSinceTheFirst() {
         for (int i = 0; i < 60; i++) {
-            outage.failed(START + 10 * i * SECOND, START + (10 * i + 2) * SECOND);
+            outage.recordFailure(START + 10 * i * SECOND, START + (10 * i + 2) * SECOND);
         }
         assertThat(outage.length(START + 600 * SECOND)).isEqualTo(Duration.ofSeconds(600));
-        assertThat(outage.answered(START + 600 * SECOND)).isEqualTo(Duration.ofSeconds(600));
+        assertThat(outage.recordSuccess(START + 600 * SECOND)).isEqualTo(Duration.ofSeconds(600));
         assertThat(outage.length(START + 601 * SECOND)).isZero();
     }
 
@@ -39,8 +39,8 @@ class OutageTest {
     @Test
     void length_whileQuestionsTakeLong_isThatSinceTheFirst() {
         Outage slow = new Outage(Duration.ofSeconds(60));
-        slow.failed(START, START + 60 * SECOND);
-        slow.failed(START + 65 * SECOND, START + 125 * SECOND);
+        slow.recordFailure(START, START + 60 * SECOND);
+        slow.recordFailure(START + 65 * SECOND, START + 125 * SECOND);
         assertThat(slow.length(START + 130 * SECOND)).isEqualTo(Duration.ofSeconds(130));
     }
 
@@ -48,8 +48,8 @@ class OutageTest {
     @Test
     void missingSince_ofAQuestionThatMayWait_isWhenItsAnswerWasDue() {
         Duration wait = Duration.ofSeconds(5);
-        assertThat(Inquiry.missingSince(START, wait, START + 7 * SECOND)).isEqualTo(START + 5 * SECOND);
-        assertThat(Inquiry.missingSince(START, wait, START + SECOND)).isEqualTo(START + SECOND);
-        assertThat(Inquiry.missingSince(START, Duration.ZERO, START + SECOND)).isEqualTo(START);
+        assertThat(HttpCheck.missingSince(START, wait, START + 7 * SECOND)).isEqualTo(START + 5 * SECOND);
+        assertThat(HttpCheck.missingSince(START, wait, START + SECOND)).isEqualTo(START + SECOND);
+        assertThat(HttpCheck.missingSince(START, Duration.ZERO, START + SECOND)).isEqualTo(START);
     }
 }

@@ -39,14 +39,14 @@ class PaceTest {
         long doubled = busy + Duration.ofMillis(800).toNanos();
         assertThat(pace.speed(busy)).isEqualTo(1);
 
-        pace.isBusy(busy - SECOND / 20);
-        pace.isBusy(busy);
+        pace.recordOverload(busy - SECOND / 20);
+        pace.recordOverload(busy);
 
         assertThat(pace.speed(busy)).isEqualTo(0.3);
         assertThat(pace.speed(doubled)).isEqualTo(0.6);
         assertThat(pace.speed(busy + 3 * SECOND)).isEqualTo(1);
 
-        pace.isBusy(doubled);
+        pace.recordOverload(doubled);
         assertThat(pace.speed(doubled)).isCloseTo(0.18, within(0.001));
         assertThat(Pace.restNanos(CHUNK, 0, 0.2)).isEqualTo(4 * CHUNK);
     }

@@ -14,14 +14,14 @@ class QuestionTest {
 
     @Test
     void at_namesAppAndStore() {
-        assertThat(Question.write("archiver:orders", "mysql/main1", false).at(SERVER, Duration.ZERO))
+        assertThat(CheckRequest.write("archiver:orders", "mysql/main1", false).toUri(SERVER, Duration.ZERO))
                 .hasToString("http://freno:8087/behind/a/proxy/check/archiver:orders/mysql/main1");
-        assertThat(Question.write("ä b+?", "mysql/m%", true)
-                        .at(SERVER, Duration.ofSeconds(5))
+        assertThat(CheckRequest.write("ä b+?", "mysql/m%", true)
+                        .toUri(SERVER, Duration.ofSeconds(5))
                         .getRawSchemeSpecificPart())
                 .endsWith("/check/%C3%A4%20b%2B%3F/mysql/m%25?p=low&wait=5000ms");
-        assertThat(Question.read("a", "mysql/m", 0.00001)
-                        .at(SERVER, Duration.ofMillis(1))
+        assertThat(CheckRequest.read("a", "mysql/m", 0.00001)
+                        .toUri(SERVER, Duration.ofMillis(1))
                         .getRawSchemeSpecificPart())
                 .endsWith("/check-read/a/mysql/m/0.000010?wait=1ms");
     }
@@ -30,7 +30,7 @@ class QuestionTest {
     @ValueSource(strings = {"", "/main1", "mysql/", "mysql/a/b"})
     void write_whenTheStoreIsNone_namesIt(String store) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Question.write("a", store, false))
+                .isThrownBy(() -> CheckRequest.write("a", store, false))
                 .withMessageContaining("'" + store + "'");
     }
 
@@ -38,7 +38,7 @@ class QuestionTest {
     @ValueSource(doubles = {-1, Double.NaN, Double.POSITIVE_INFINITY})
     void read_whenTheThresholdIsNone_namesIt(double threshold) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Question.read("a", "mysql/m", threshold))
+                .isThrownBy(() -> CheckRequest.read("a", "mysql/m", threshold))
                 .withMessageContaining(Double.toString(threshold));
     }
 }

@@ -11,11 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SharedWaitTest {
-    private static final Question QUESTION = Question.write("a", "mysql/m", false);
+    private static final CheckRequest QUESTION = CheckRequest.write("a", "mysql/m", false);
     private static final Answer REFUSAL = Answer.of(QUESTION, 429, FakeFreno.BEHIND.replace('\'', '"'));
 
     /** Refuses once, and then has no memory. */
-    private static final class Failing implements Respondent {
+    private static final class Failing implements CheckTransport {
         private final boolean isLater;
         private boolean isAsked;
 
@@ -24,7 +24,7 @@ class SharedWaitTest {
         }
 
         @Override
-        public CompletableFuture<Answer> ask(Question question, Duration wait) {
+        public CompletableFuture<Answer> ask(CheckRequest question, Duration wait) {
             if (!isAsked) {
                 isAsked = true;
                 return CompletableFuture.completedFuture(REFUSAL);
@@ -41,8 +41,8 @@ class SharedWaitTest {
         }
     }
 
-    private static SharedWait waitFor(Respondent respondent, Predicate<Answer> isHopeless) {
-        return new SharedWait(QUESTION, respondent, new HeldTime(System.nanoTime()), "", isHopeless);
+    private static SharedWait waitFor(CheckTransport transport, Predicate<Answer> isPermanentRefusal) {
+        return new SharedWait(QUESTION, transport, new WaitStatistics(System.nanoTime()), "", isPermanentRefusal);
     }
 
     /** After a short lack of memory, all threads of a job waited forever, without a word in the log. */

@@ -3,9 +3,11 @@ package dev.freno.client.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Where connections come from: {@code dataSource::getConnection}, or {@code () -> DriverManager.getConnection(…)}. */
+/**
+ * Supplies JDBC connections, such as {@code dataSource::getConnection} or {@code () -> DriverManager.getConnection(…)}.
+ */
 @FunctionalInterface
 public interface ConnectionSource {
-    /** A connection, which is closed after use. */
+    /** Opens a database connection, which the job closes after use. */
     Connection open() throws SQLException;
 }

@@ -3,23 +3,25 @@ package dev.freno.client.jdbc;
 import java.time.Duration;
 
 /**
- * How far a {@link ChunkedJob} is. {@link #toString()} is a sentence for people.
+ * The progress of a {@link ChunkedJob}. {@link #toString()} describes the progress in one line, for logs and users.
  *
  * <p>Immutable.
  *
- * @param job its name, or its table
- * @param chunks how many chunks are done, those before an abort included
- * @param seen how many rows were in them
- * @param about how many rows there are, by the database's estimate; 0 if it has none
- * @param changed how many rows the first statement has changed
- * @param at the primary key up to which all is done; empty at the beginning
- * @param time since the job began, or went on
- * @param finished whether all is done
+ * @param job the name of the job, or of its table
+ * @param chunks the number of completed chunks, including those of earlier, interrupted runs
+ * @param seen the number of rows in the completed chunks
+ * @param about the database's estimate of the total number of rows, or 0 if there is no estimate
+ * @param changed the number of rows that the job's first statement has changed
+ * @param at the primary key up to which all rows are processed, or empty at the start
+ * @param time the time since the job was started or resumed
+ * @param finished whether the job is complete
  */
 public record Progress(
         String job, long chunks, long seen, long about, long changed, String at, Duration time, boolean finished) {
 
-    /** Which share of the rows is done, from 0 to 1, as far as one can tell before the end. */
+    /**
+     * Returns the estimated fraction of rows processed, from 0 to 1. Stays at or below 0.99 until the job is finished.
+     */
     public double share() {
         return finished ? 1 : about == 0 ? 0 : Math.min(0.99, (double) seen / about);
     }

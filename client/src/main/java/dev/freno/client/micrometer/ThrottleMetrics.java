@@ -7,14 +7,15 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 
 /**
- * Counts in a registry of Micrometer what happens: {@code freno.withListener(new ThrottleMetrics(registry))}.
+ * Records throttling events as Micrometer metrics: {@code freno.withListener(new ThrottleMetrics(registry))}.
  *
  * <ul>
- *   <li>{@code freno.client.waits}: how long apps had to wait for permissions, by {@code app}, {@code store} and {@code reason}; the
- *       reason {@code OK} is a rest near the threshold
- *   <li>{@code freno.client.refusals}: answers that refused, by the same
- *   <li>{@code freno.client.failures}: checks without an answer, by {@code app} and {@code store}
- *   <li>{@code freno.client.outages}: how long freno did not answer, counted when it is over
+ *   <li>{@code freno.client.waits}: the time that apps waited for permission, tagged with {@code app}, {@code store}
+ *       and {@code reason}. The reason {@code OK} means a pause because the store was near its threshold
+ *   <li>{@code freno.client.refusals}: the number of refused checks, with the same tags
+ *   <li>{@code freno.client.failures}: the number of checks without a response, tagged with {@code app} and
+ *       {@code store}
+ *   <li>{@code freno.client.outages}: the duration of each outage of freno, recorded when the outage ends
  * </ul>
  *
  * <p>Thread-safe.
@@ -26,8 +27,8 @@ public final class ThrottleMetrics implements ThrottleListener {
 
     private final MeterRegistry registry;
 
-    /** In this registry. */
-    @SuppressWarnings("exports") // who calls this has Micrometer
+    /** Creates a listener that records its metrics in the given Micrometer registry. */
+    @SuppressWarnings("exports") // Micrometer is optional, but every caller of this constructor has it
     public ThrottleMetrics(MeterRegistry registry) {
         this.registry = registry;
     }

@@ -1,4 +1,4 @@
-/** What happens to apps, as metrics of Micrometer; only for programs that have it. */
+/** Publishes the client's waits, refusals and outages as Micrometer metrics. Requires Micrometer at run time. */
 @NullMarked
 package dev.freno.client.micrometer;
 

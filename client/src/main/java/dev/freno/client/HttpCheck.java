@@ -11,21 +11,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A question on its way, to one server or two. It ends with an answer, even if no node gives one; who cancels it ends
- * the request.
+ * One check in flight over HTTP, which is retried once on a second node. The future completes with an {@link Answer}
+ * even if no node responds. Cancelling the future aborts the HTTP request.
  */
-final class Inquiry extends CompletableFuture<Answer> {
-    private final Servers servers;
-    private final Question question;
+final class HttpCheck extends CompletableFuture<Answer> {
+    private final HttpTransport servers;
+    private final CheckRequest checkRequest;
     private final Duration wait;
     private final Duration limit;
     private final long askedNanos = System.nanoTime();
     private volatile @Nullable CompletableFuture<?> request;
 
-    /** Not yet on its way. */
-    Inquiry(Servers servers, Question question, Duration wait) {
+    /** Prepares the check, which is not sent before {@link #start}. */
+    HttpCheck(HttpTransport servers, CheckRequest checkRequest, Duration wait) {
         this.servers = servers;
-        this.question = question;
+        this.checkRequest = checkRequest;
         this.wait = wait;
         this.limit = servers.timeout().plus(wait);
     }
@@ -33,36 +33,36 @@ final class Inquiry extends CompletableFuture<Answer> {
     void start() {
         int first = servers.first();
         int second = (first + 1) % servers.count();
-        ask(first, answer -> {
-            if (second != first && answer.isWorthAskingElsewhere()) {
-                ask(second, other -> end(other.isWorthAskingElsewhere() ? answer : other, second));
+        sendTo(first, answer -> {
+            if (second != first && answer.shouldRetryOnOtherNode()) {
+                sendTo(second, other -> finish(other.shouldRetryOnOtherNode() ? answer : other, second));
             } else {
-                end(answer, first);
+                finish(answer, first);
             }
         });
     }
 
-    private void end(Answer answer, int server) {
+    private void finish(Answer answer, int server) {
         if (!isDone()) {
-            complete(servers.ended(answer, server, missingSince(askedNanos, wait, System.nanoTime())));
+            complete(servers.recordOutcome(answer, server, missingSince(askedNanos, wait, System.nanoTime())));
         }
     }
 
-    /** While a server may wait before it answers, no answer is missing. */
+    /** Returns the start of an outage. The time for which the server was allowed to hold the request does not count. */
     static long missingSince(long askedNanos, Duration wait, long now) {
         return askedNanos + Math.min(now - askedNanos, wait.toNanos());
     }
 
-    private void ask(int server, Consumer<Answer> then) {
+    private void sendTo(int server, Consumer<Answer> then) {
         long sentNanos = System.nanoTime();
-        CompletableFuture<HttpResponse<String>> exchange = servers.send(server, question, wait);
+        CompletableFuture<HttpResponse<String>> exchange = servers.send(server, checkRequest, wait);
         request = exchange;
         if (isDone()) {
             exchange.cancel(true);
             return;
         }
-        var unused = Servers.limited(exchange, limit)
-                .handle((received, failure) -> read(server, received, failure, System.nanoTime() - sentNanos))
+        var unused = HttpTransport.withTimeLimit(exchange, limit)
+                .handle((received, failure) -> toAnswer(server, received, failure, System.nanoTime() - sentNanos))
                 .thenAccept(then)
                 .exceptionally(defect -> {
                     completeExceptionally(defect);
@@ -70,27 +70,32 @@ final class Inquiry extends CompletableFuture<Answer> {
                 });
     }
 
-    /** An answer that comes too late is none: this process may have stood still while it lay there. */
-    private Answer read(
+    /**
+     * Converts an HTTP result to an answer. A response that is read after the time limit is discarded, because this
+     * process may have been paused and the response may be stale.
+     */
+    private Answer toAnswer(
             int server, @Nullable HttpResponse<String> response, @Nullable Throwable failure, long tookNanos) {
         if (response == null || tookNanos > limit.toNanos()) {
-            return missing(server, "no freno node answers at " + servers.name(server) + " (" + reason(failure) + ")");
+            return recordNoResponse(
+                    server, "no freno node answers at " + servers.name(server) + " (" + describeFailure(failure) + ")");
         }
         try {
-            return Answer.of(question, response.statusCode(), response.body());
-        } catch (IllegalArgumentException somebodyElse) {
-            return missing(server, servers.name(server) + " answers " + response.statusCode() + Answer.NOT_FRENO);
+            return Answer.of(checkRequest, response.statusCode(), response.body());
+        } catch (IllegalArgumentException notFreno) {
+            return recordNoResponse(
+                    server, servers.name(server) + " answers " + response.statusCode() + Answer.NOT_FRENO);
         }
     }
 
-    private Answer missing(int server, String why) {
+    private Answer recordNoResponse(int server, String why) {
         if (!isDone()) {
-            servers.failed(server);
+            servers.recordFailure(server);
         }
-        return Answer.missing(question, why, false);
+        return Answer.missing(checkRequest, why, false);
     }
 
-    private String reason(@Nullable Throwable thrown) {
+    private String describeFailure(@Nullable Throwable thrown) {
         Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
         if (failure == null || failure instanceof TimeoutException) {
             return "none within " + limit.toMillis() + " ms";

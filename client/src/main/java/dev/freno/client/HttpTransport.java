@@ -22,18 +22,18 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 
 /**
- * The nodes of a group, any of which can be asked: the one that answered last is asked first, and once more another one if it does
- * not know.
+ * Sends checks over HTTP to the nodes of a freno group. A check goes to the node that responded last, and is retried
+ * once on the next node if the first gives no verdict.
  *
- * <p>Thread-safe. Its threads are those of the JDK's HTTP client, which end when nobody has a reference to it any more.
+ * <p>Thread-safe. The threads of the JDK's HTTP client end when this object is no longer referenced.
  */
-final class Servers implements Respondent {
+final class HttpTransport implements CheckTransport {
     private static final Logger LOG = System.getLogger(Freno.class.getPackageName());
 
     private static final int OK = 200;
 
-    /** For DNS, which can take longer than a question may. Its threads end after a minute without work. */
-    private static final Executor LOOK_UPS = Executors.newCachedThreadPool(task -> {
+    /** Runs DNS lookups, which can block for longer than a check's timeout. Idle threads end after a minute. */
+    private static final Executor DNS_EXECUTOR = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "freno-dns");
         thread.setDaemon(true);
         return thread;
@@ -45,13 +45,13 @@ final class Servers implements Respondent {
     private volatile HttpClient http;
     private volatile int first;
 
-    /** How many questions in a row had no answer. */
+    /** The number of consecutive checks to which no freno node responded. */
     private final AtomicInteger unanswered = new AtomicInteger();
 
-    /** By server, how often it gave no answer. */
+    /** The number of failed requests for each server, which selects the next IP address to try for that server. */
     private final AtomicIntegerArray failures;
 
-    Servers(Settings settings) {
+    HttpTransport(Settings settings) {
         this.settings = settings;
         this.listeners = new Listeners(settings.listeners());
         this.http = newClient(settings);
@@ -60,7 +60,7 @@ final class Servers implements Respondent {
     }
 
     private static HttpClient newClient(Settings settings) {
-        // Asking for HTTP/2 adds headers that a server has to think about. One connection is enough in either version.
+        // Use HTTP/1.1, because an HTTP/2 upgrade adds headers for the server to process and saves no connections.
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(settings.timeout().dividedBy(2).plusMillis(1));
@@ -68,10 +68,11 @@ final class Servers implements Respondent {
     }
 
     /**
-     * The JDK's client never works again after an error in its thread, such as a short lack of memory. So it is replaced after 4
-     * questions without an answer, after 8, 16 and so on: an old one keeps its files open until the next garbage collection.
+     * Replaces the JDK's HTTP client after 4, 8, 16 and so on consecutive failures, because that client never recovers
+     * from an error in its own thread, such as an OutOfMemoryError. The intervals grow because a discarded client keeps
+     * its file descriptors until the next garbage collection.
      */
-    private void replaceClient(int missing) {
+    private void replaceClientIfStuck(int missing) {
         if (missing >= 4 && Integer.bitCount(missing) == 1) {
             try {
                 http = newClient(settings);
@@ -85,7 +86,7 @@ final class Servers implements Respondent {
         return listeners;
     }
 
-    /** How long an answer may take, besides the time that the question says to wait. */
+    /** Returns the timeout for a response, not counting the time for which the server may hold the request. */
     Duration timeout() {
         return settings.timeout();
     }
@@ -94,68 +95,70 @@ final class Servers implements Respondent {
         return settings.servers().size();
     }
 
-    /** The server to ask first. */
+    /** Returns the index of the server to which the next check is sent first. */
     int first() {
         return first;
     }
 
     /**
-     * Asks. The answer never fails, and comes at once where freno does not answer for some time already. Who cancels it ends the
-     * request.
+     * Sends a check. A network failure yields an answer, not an exception, and during an outage most checks complete at
+     * once without a request. Cancelling the future aborts the request.
      *
-     * @param wait how long the server may wait until the app may write
+     * @param wait how long the server may hold the request while it waits for the store to become writable
      */
     @Override
-    public CompletableFuture<Answer> ask(Question question, Duration wait) {
+    public CompletableFuture<Answer> ask(CheckRequest checkRequest, Duration wait) {
         long now = System.nanoTime();
-        boolean off = outage.isOn();
-        if (!outage.mayAsk(now)) {
-            return CompletableFuture.completedFuture(missing(question, "no answer for " + seconds(outage.length(now))));
+        boolean isInOutage = outage.isInProgress();
+        if (!outage.allowsRequest(now)) {
+            return CompletableFuture.completedFuture(
+                    missing(checkRequest, "no answer for " + formatSeconds(outage.length(now))));
         }
-        Inquiry inquiry = new Inquiry(this, question, off ? Duration.ZERO : wait);
-        inquiry.start();
-        // Who does without freno is not held up by a look whether it is back.
+        HttpCheck check = new HttpCheck(this, checkRequest, isInOutage ? Duration.ZERO : wait);
+        check.start();
+        // When failing open, do not make the caller wait for the trial request that tests whether freno is back.
         return failsOpen(now)
-                ? CompletableFuture.completedFuture(missing(question, "no answer for " + seconds(outage.length(now))))
-                : inquiry;
+                ? CompletableFuture.completedFuture(
+                        missing(checkRequest, "no answer for " + formatSeconds(outage.length(now))))
+                : check;
     }
 
-    private static String seconds(Duration time) {
+    private static String formatSeconds(Duration time) {
         return Math.max(1, time.toSeconds()) + " s";
     }
 
     private boolean failsOpen(long now) {
         Duration limit = settings.failOpenAfter();
-        return limit != null && outage.isOn() && outage.length(now).compareTo(limit) >= 0;
+        return limit != null && outage.isInProgress() && outage.length(now).compareTo(limit) >= 0;
     }
 
     /**
-     * Asks until there is an answer, as often as {@link Outage} allows. A job may work for minutes between two questions, and whether the
-     * outage went on meanwhile decides whether it has to wait again.
+     * Sends trial checks in the background until the outage ends, as often as {@link Outage} allows. A job may work for
+     * minutes between two checks, and only keeps failing open if the outage is known to have continued meanwhile.
      */
-    private static void keepAsking(WeakReference<Servers> servers, Question question) {
+    private static void retryInBackground(WeakReference<HttpTransport> servers, CheckRequest checkRequest) {
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> {
-            Servers known = servers.get();
-            if (known != null && known.outage.isOn()) {
-                var unused = known.ask(question, Duration.ZERO);
-                keepAsking(servers, question);
+            HttpTransport transport = servers.get();
+            if (transport != null && transport.outage.isInProgress()) {
+                var unused = transport.ask(checkRequest, Duration.ZERO);
+                retryInBackground(servers, checkRequest);
             }
         });
     }
 
-    /** What no answer means now. */
-    private Answer missing(Question question, String why) {
-        return Answer.missing(question, why, failsOpen(System.nanoTime()));
+    /** Creates the result of a check without a response, which allows writes only if the client is failing open. */
+    private Answer missing(CheckRequest checkRequest, String why) {
+        return Answer.missing(checkRequest, why, failsOpen(System.nanoTime()));
     }
 
-    CompletableFuture<HttpResponse<String>> send(int server, Question question, Duration wait) {
+    CompletableFuture<HttpResponse<String>> send(int server, CheckRequest checkRequest, Duration wait) {
         URI name = settings.servers().get(server);
         if (failures.get(server) == 0 || !name.getScheme().equals("http")) {
-            return send(question.at(name, wait));
+            return send(checkRequest.toUri(name, wait));
         }
         CompletableFuture<HttpResponse<String>> answer = new CompletableFuture<>();
-        LOOK_UPS.execute(() -> {
-            CompletableFuture<HttpResponse<String>> exchange = send(question.at(address(server), wait));
+        DNS_EXECUTOR.execute(() -> {
+            CompletableFuture<HttpResponse<String>> exchange = send(checkRequest.toUri(address(server), wait));
             var unused = answer.whenComplete((received, failure) -> exchange.cancel(true));
             var ignored = exchange.whenComplete((received, failure) -> {
                 if (failure == null) {
@@ -177,23 +180,26 @@ final class Servers implements Respondent {
         try {
             return http.sendAsync(request.build(), response -> new BoundedBody());
         } catch (RejectedExecutionException stopped) {
-            return CompletableFuture.failedFuture(stopped); // as newer versions of Java do
+            return CompletableFuture.failedFuture(stopped); // newer JDKs also return a failed future here
         }
     }
 
-    /** Ends the request after this time. The JDK's own limit ends with the headers; a body can take forever. */
-    static <T> CompletableFuture<T> limited(CompletableFuture<T> exchange, Duration limit) {
+    /** Aborts the request after the time limit. The JDK's own timeout covers only the headers, not the body. */
+    static <T> CompletableFuture<T> withTimeLimit(CompletableFuture<T> exchange, Duration limit) {
         return exchange.copy()
                 .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
                 .whenComplete((received, failure) -> exchange.cancel(true));
     }
 
-    /** Notes that it gave no answer, so that the next question goes to another address of its name. */
-    void failed(int server) {
+    /** Records that a server did not respond, so that the next request uses another IP address of its host name. */
+    void recordFailure(int server) {
         failures.incrementAndGet(server);
     }
 
-    /** Blocks while DNS does not answer. With https it is always the name, which the certificate has. */
+    /**
+     * Resolves the URL to use for a server after a failure, blocking on DNS. Not used for https, where the certificate
+     * requires the host name.
+     */
     private URI address(int server) {
         URI name = settings.servers().get(server);
         try {
@@ -203,7 +209,10 @@ final class Servers implements Respondent {
         }
     }
 
-    /** The JDK's client connects only to the first address of a name. After a failure this is the next one, and in the end the name again. */
+    /**
+     * Rotates through the IP addresses of a host name, one per failure, because the JDK's HTTP client only connects to
+     * the first address. For the first address, the URL keeps the host name.
+     */
     static URI address(URI name, InetAddress[] addresses, int failures) {
         int index = Math.floorMod(failures, addresses.length);
         String host = addresses[index].getHostAddress();
@@ -213,12 +222,12 @@ final class Servers implements Respondent {
                         + (name.getPort() < 0 ? "" : ":" + name.getPort()) + name.getRawPath());
     }
 
-    /** Whether one of them is alive. Says nothing about checks, and changes nothing for them. */
+    /** Returns whether any node responds to {@code /lb-check}. The result does not affect the outage state. */
     @Override
     public boolean isReachable() {
-        Question alive = new Question("", "", "/lb-check");
+        CheckRequest alive = new CheckRequest("", "", "/lb-check");
         List<CompletableFuture<Boolean>> answers = IntStream.range(0, count())
-                .mapToObj(server -> limited(send(server, alive, Duration.ZERO), settings.timeout())
+                .mapToObj(server -> withTimeLimit(send(server, alive, Duration.ZERO), settings.timeout())
                         .handle((response, failure) -> failure == null && response.statusCode() == OK))
                 .toList();
         return answers.stream().anyMatch(CompletableFuture::join);
@@ -229,18 +238,18 @@ final class Servers implements Respondent {
     }
 
     /**
-     * Notes how a question ended, and gives the answer that counts.
+     * Records the outcome of a check, notifies the listeners, and returns the answer for the caller.
      *
-     * @param missingNanos since when an answer is missing if this is none
+     * @param missingNanos the time since which the response has been overdue, used if the answer has no verdict
      */
-    Answer ended(Answer answer, int server, long missingNanos) {
+    Answer recordOutcome(Answer answer, int server, long missingNanos) {
         long now = System.nanoTime();
         if (answer.isVerdict()) {
             first = server;
             unanswered.set(0);
-            Duration length = outage.answered(now);
+            Duration length = outage.recordSuccess(now);
             if (!length.isZero()) {
-                LOG.log(Level.INFO, "freno answers again, after " + seconds(length));
+                LOG.log(Level.INFO, "freno answers again, after " + formatSeconds(length));
                 listeners.recovered(length);
             }
             if (!answer.isWritable()) {
@@ -249,14 +258,14 @@ final class Servers implements Respondent {
             return answer;
         }
         first = (server + 1) % count();
-        replaceClient(unanswered.incrementAndGet());
-        if (outage.failed(missingNanos, now)) {
+        replaceClientIfStuck(unanswered.incrementAndGet());
+        if (outage.recordFailure(missingNanos, now)) {
             LOG.log(Level.WARNING, "freno gives no answer: " + answer.message());
             if (settings.failOpenAfter() != null) {
-                keepAsking(new WeakReference<>(this), answer.question());
+                retryInBackground(new WeakReference<>(this), answer.checkRequest());
             }
         }
-        Answer missing = missing(answer.question(), answer.message());
+        Answer missing = missing(answer.checkRequest(), answer.message());
         listeners.failed(missing);
         return missing;
     }

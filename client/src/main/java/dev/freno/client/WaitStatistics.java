@@ -7,32 +7,32 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * For how long an app has waited for a store in the last hour, by the minute, and what it waited for. All instants are those of {@link
- * System#nanoTime()}. Thread-safe.
+ * Tracks how long an app has waited for a store during the last hour, by minute and by cause. All timestamps come from
+ * {@link System#nanoTime()}. Thread-safe.
  */
-final class HeldTime {
+final class WaitStatistics {
     private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final int MINUTES = 60;
 
-    /** What is worth a line of its own. */
-    private static final double MUCH = 0.1;
+    /** The fraction of an hour that an app must have spent waiting before a summary is logged. */
+    private static final double MIN_LOGGED_SHARE = 0.1;
 
     private final long beganNanos;
     private final Deque<Minute> minutes = new ArrayDeque<>();
-    private long toldNanos;
+    private long loggedNanos;
 
-    /** The waits of a minute by what they were for. */
+    /** The time that an app spent waiting during one minute, by cause (a host or a rule). */
     private record Minute(long number, Map<String, Long> nanosByCause) {}
 
-    HeldTime(long nowNanos) {
+    WaitStatistics(long nowNanos) {
         beganNanos = nowNanos;
-        toldNanos = nowNanos;
+        loggedNanos = nowNanos;
     }
 
     /**
-     * A wait is over.
+     * Records a finished wait for permission to write.
      *
-     * @param cause what it was for, such as a host; empty where that is not known
+     * @param cause the cause of the wait, such as a lagging host, or empty if unknown
      */
     synchronized void add(long fromNanos, long toNanos, String cause) {
         long from = Math.max(fromNanos - beganNanos, toNanos - beganNanos - MINUTES * MINUTE_NANOS);
@@ -46,49 +46,49 @@ final class HeldTime {
             minutes.getLast().nanosByCause.merge(cause, end - from, Long::sum);
             from = end;
         }
-        forget(to);
+        dropExpiredMinutes(to);
     }
 
-    private void forget(long at) {
+    private void dropExpiredMinutes(long at) {
         while (!minutes.isEmpty() && minutes.getFirst().number <= Math.floorDiv(at, MINUTE_NANOS) - MINUTES) {
             minutes.removeFirst();
         }
     }
 
-    /** For example: for 62 % of the last hour, mostly by replica-2:3306. */
-    synchronized String text(long nowNanos) {
-        forget(nowNanos - beganNanos);
+    /** Summarizes the waits for a log message, such as "for 62 % of the last hour, mostly by replica-2:3306". */
+    synchronized String summarize(long nowNanos) {
+        dropExpiredMinutes(nowNanos - beganNanos);
         Map<String, Long> causes = new HashMap<>();
         minutes.forEach(minute -> minute.nanosByCause.forEach((cause, nanos) -> causes.merge(cause, nanos, Long::sum)));
-        String most = causes.entrySet().stream()
+        String mainCause = causes.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse("");
-        long known = knownNanos(nowNanos);
-        String time = known < MINUTES * MINUTE_NANOS ? Math.max(1, known / MINUTE_NANOS) + " min" : "hour";
-        return "for " + Math.round(100 * share(nowNanos)) + " % of the last " + time
-                + (most.isEmpty() ? "" : ", " + (causes.size() > 1 ? "mostly " : "") + "by " + most);
+        long observed = observedNanos(nowNanos);
+        String time = observed < MINUTES * MINUTE_NANOS ? Math.max(1, observed / MINUTE_NANOS) + " min" : "hour";
+        return "for " + Math.round(100 * waitingShare(nowNanos)) + " % of the last " + time
+                + (mainCause.isEmpty() ? "" : ", " + (causes.size() > 1 ? "mostly " : "") + "by " + mainCause);
     }
 
-    /** Whether an hour has passed since this was true last, and the app has waited for much of it. */
-    synchronized boolean isWorthTelling(long nowNanos) {
-        if (nowNanos - toldNanos < MINUTES * MINUTE_NANOS || share(nowNanos) < MUCH) {
+    /** Returns true at most once per hour, if the app has spent at least a tenth of the last hour waiting. */
+    synchronized boolean isSummaryDue(long nowNanos) {
+        if (nowNanos - loggedNanos < MINUTES * MINUTE_NANOS || waitingShare(nowNanos) < MIN_LOGGED_SHARE) {
             return false;
         }
-        toldNanos = nowNanos;
+        loggedNanos = nowNanos;
         return true;
     }
 
-    private double share(long nowNanos) {
-        forget(nowNanos - beganNanos);
+    private double waitingShare(long nowNanos) {
+        dropExpiredMinutes(nowNanos - beganNanos);
         long held = minutes.stream()
                 .flatMap(minute -> minute.nanosByCause.values().stream())
                 .mapToLong(Long::longValue)
                 .sum();
-        return Math.min(1, (double) held / Math.max(1, knownNanos(nowNanos)));
+        return Math.min(1, (double) held / Math.max(1, observedNanos(nowNanos)));
     }
 
-    private long knownNanos(long nowNanos) {
+    private long observedNanos(long nowNanos) {
         return Math.min(nowNanos - beganNanos, MINUTES * MINUTE_NANOS);
     }
 }

@@ -18,7 +18,10 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** A {@link Freno} from the properties, which tells all {@link ThrottleListener} beans what happens; and what uses it. */
+/**
+ * Creates a {@link Freno} client from the {@code freno.*} properties, registers all {@link ThrottleListener} beans with
+ * the client, and enables {@link Throttled} methods.
+ */
 @AutoConfiguration(
         afterName = {
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
@@ -27,7 +30,9 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(FrenoProperties.class)
 public final class FrenoAutoConfiguration {
 
-    /** Whether there is an address, as text or as a list. {@code @ConditionalOnProperty} does not see a list. */
+    /**
+     * Matches if {@code freno.url} is set, as a string or a list. {@code @ConditionalOnProperty} misses lists.
+     */
     static final class HasUrl extends OnPropertyListCondition {
         HasUrl() {
             super("freno.url", () -> ConditionMessage.forCondition("The address of freno"));
@@ -60,7 +65,10 @@ public final class FrenoAutoConfiguration {
         return freno;
     }
 
-    /** Static, and with nothing but providers, so that no bean is made before its time. */
+    /**
+     * Creates the post-processor for {@link Throttled} methods. The method is static and resolves the client lazily, so
+     * that Spring does not create other beans too early.
+     */
     @Bean
     static ThrottledPostProcessor throttledPostProcessor(ObjectProvider<Freno> freno, Environment environment) {
         return new ThrottledPostProcessor(new ThrottledMethods(

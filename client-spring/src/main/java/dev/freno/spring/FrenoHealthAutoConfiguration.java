@@ -9,7 +9,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/** Health by {@code management.health.freno}, for applications that tell theirs. */
+/** Adds freno to Spring Boot's health endpoint, unless {@code management.health.freno.enabled} is false. */
 @AutoConfiguration(after = FrenoAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnBean(Freno.class)

@@ -4,7 +4,7 @@ import dev.freno.client.Freno;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Whether freno can be reached. While it cannot, jobs wait. */
+/** Reports the health status UP if a freno node is reachable, and DOWN otherwise. */
 final class FrenoHealthIndicator extends AbstractHealthIndicator {
     private final Freno freno;
 

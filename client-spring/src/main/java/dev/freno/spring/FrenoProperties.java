@@ -7,16 +7,17 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * How to ask freno.
+ * The {@code freno.*} properties, which configure the freno client.
  *
- * @param url where its nodes listen, such as http://freno.example.com:9777; several, with commas, are those of one group
- * @param app the name of jobs whose methods say no other; by default that of the application
- * @param token the token to log in with
- * @param user the name to log in with, if there is no token
- * @param password the password to that name
+ * @param url the address of a freno node, such as http://freno.example.com:9777, or several nodes of one group,
+ *     separated by commas
+ * @param app the app name for throttled methods that do not specify one; by default spring.application.name
+ * @param token the bearer token to log in with
+ * @param user the user name to log in with, if no token is set
+ * @param password the password of that user
  * @param sslBundle the SSL bundle to use for https
- * @param timeout how long a node may take to answer
- * @param failOpenAfter after how long without an answer apps may write all the same; never if it is not set
+ * @param timeout the timeout for a node's response
+ * @param failOpenAfter the duration of a freno outage after which apps may write anyway; never, if not set
  */
 @ConfigurationProperties("freno")
 public record FrenoProperties(
@@ -29,7 +30,7 @@ public record FrenoProperties(
         @DefaultValue("2s") Duration timeout,
         @Nullable Duration failOpenAfter) {
 
-    /** Without what is secret. */
+    /** Returns the addresses of the freno nodes, without credentials. */
     @Override
     public String toString() {
         return "freno at "

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method that does a chunk of a job: each call waits until freno lets the app write.
+ * Marks a method that writes one chunk of a job. Each call waits until freno allows the app to write.
  *
  * <pre>{@code
  * @Throttled("mysql/main1")
@@ -15,11 +15,12 @@ import java.lang.annotation.Target;
  * public int deleteChunk() { … }
  * }</pre>
  *
- * <p>The wait comes before the method's transaction. A call within a transaction is an error, because it would hold that one's
- * locks for as long as it waits. As with all such annotations of Spring, calls within the same object are not seen.
+ * <p>The wait happens before the method's transaction begins. Calling the method inside a transaction is an error,
+ * because that transaction would hold its locks during the wait. As with Spring's other proxy-based annotations, calls
+ * from within the same object are not intercepted.
  *
- * <p>An interrupt ends the wait: with an {@link InterruptedException} if the method declares that, else with a {@link
- * java.util.concurrent.CancellationException}.
+ * <p>An interrupt ends the wait with an {@link InterruptedException} if the method declares that exception, and
+ * otherwise with a {@link java.util.concurrent.CancellationException}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -28,9 +29,9 @@ public @interface Throttled {
     /** The stores that the method writes to, such as {@code mysql/main1}. */
     String[] value();
 
-    /** The job's name; {@code freno.app} if it is not given. */
+    /** The app name to send in checks. Defaults to the property {@code freno.app}. */
     String app() default "";
 
-    /** Whether it is held back while apps with normal priority wait. */
+    /** If true, the method is held back while apps with normal priority wait for the same store. */
     boolean lowPriority() default false;
 }

@@ -17,7 +17,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
-/** Waits before each call of a {@link Throttled} method. Thread-safe. */
+/** Intercepts each call of a {@link Throttled} method, and waits for freno's permission first. Thread-safe. */
 final class ThrottledMethods implements MethodInterceptor {
     private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
@@ -27,7 +27,7 @@ final class ThrottledMethods implements MethodInterceptor {
     private final Supplier<String> app;
     private final Map<Method, Chunk> chunks = new ConcurrentHashMap<>();
 
-    /** What a method does, and how long it took for it last. */
+    /** The throttler of one annotated method, and the duration of that method's last call. */
     private static final class Chunk {
         final Throttler throttler;
         volatile Duration took = Duration.ZERO;
@@ -38,9 +38,9 @@ final class ThrottledMethods implements MethodInterceptor {
     }
 
     /**
-     * For all methods.
+     * Creates the interceptor that all throttled methods share.
      *
-     * @param app the name for those that say none
+     * @param app supplies the app name for methods whose annotation does not specify one
      */
     ThrottledMethods(Supplier<Freno> freno, Supplier<String> app) {
         this.freno = freno;

@@ -5,14 +5,15 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 
-/** Puts the wait before everything else that happens around a method, its transaction among it. */
+/** Proxies beans with {@link Throttled} methods, so that the wait precedes other advice such as a transaction. */
 @SuppressWarnings("serial") // never serialized
 final class ThrottledPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
 
     ThrottledPostProcessor(Advice advice) {
         setProxyTargetClass(true);
         setBeforeExistingAdvisors(true);
-        // Those of @Async and @Retryable come later, and so first: each attempt asks, on the thread that writes.
+        // The post-processors of @Async and @Retryable run later, so their advice wraps this one. Each retry therefore
+        // waits for permission, on the thread that writes.
         setOrder(LOWEST_PRECEDENCE - 2);
         this.advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, Throttled.class, true), advice);
     }

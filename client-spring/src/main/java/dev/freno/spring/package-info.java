@@ -1,6 +1,6 @@
 /**
- * freno's client in Spring Boot: beans from properties, {@link dev.freno.spring.Throttled} for methods, and a policy for the steps of
- * Spring Batch.
+ * The Spring Boot starter for freno's client. It creates the client from properties, throttles methods annotated with
+ * {@link dev.freno.spring.Throttled}, and provides an interruption policy for Spring Batch steps.
  */
 @NullMarked
 package dev.freno.spring;

@@ -15,7 +15,7 @@ import org.springframework.batch.core.step.StepInterruptionPolicy;
 import org.springframework.batch.core.step.ThreadStepInterruptionPolicy;
 
 /**
- * Has a step wait before each chunk until freno lets it write:
+ * Makes a Spring Batch step wait for freno's permission before each chunk:
  *
  * <pre>{@code
  * new StepBuilder("archive", jobRepository)
@@ -23,14 +23,14 @@ import org.springframework.batch.core.step.ThreadStepInterruptionPolicy;
  *         .interruptionPolicy(new ThrottledSteps(jobRepository, freno.throttler("archiver", "mysql/main1")))
  * }</pre>
  *
- * <p>Spring Batch asks this between chunks, outside of their transactions; a listener before a chunk would wait within one, with
- * its connection and its locks. A job that is stopped, by whichever process, waits no longer. Where the throttler gives up, the
- * job is stopped after its last whole chunk, and can be restarted.
+ * <p>Spring Batch calls the interruption policy between chunks, outside of their transactions. A chunk listener would
+ * wait inside the transaction, holding its connection and locks. Stopping the job, from any process, ends the wait. If
+ * the throttler gives up, the job stops after its last complete chunk, and can be restarted.
  *
- * <p>Thread-safe: several steps can share one.
+ * <p>Thread-safe: several steps can share an instance.
  */
 public final class ThrottledSteps implements StepInterruptionPolicy {
-    /** For how long a permission is valid at most. */
+    /** The age after which a permission to write is considered stale, and is requested again. */
     private static final long PERMISSION_NANOS = Duration.ofMillis(250).toNanos();
 
     private static final Duration STOP_NOTICED_WITHIN = Duration.ofSeconds(1);
@@ -41,9 +41,9 @@ public final class ThrottledSteps implements StepInterruptionPolicy {
     private final ThreadLocal<Long> permittedNanos = new ThreadLocal<>();
 
     /**
-     * Waits for the permissions of this throttler.
+     * Creates an interruption policy that waits for the permissions of this throttler.
      *
-     * @param jobs that of the steps; tells whether a job is to stop
+     * @param jobs the job repository of the steps, which is polled to detect a request to stop the job
      */
     public ThrottledSteps(JobRepository jobs, Throttler throttler) {
         this.jobs = jobs;
@@ -64,7 +64,8 @@ public final class ThrottledSteps implements StepInterruptionPolicy {
                     throw new JobInterruptedException("stopped while it had to wait");
                 }
                 boolean isGranted = permission.isDone() && !permission.isCompletedExceptionally();
-                if (isGranted && System.nanoTime() - asked > PERMISSION_NANOS) { // it may be old
+                // The permission may have become stale during a slow query of the job repository.
+                if (isGranted && System.nanoTime() - asked > PERMISSION_NANOS) {
                     permission.cancel(true);
                     permission = throttler.permission(Duration.ZERO);
                 }
@@ -75,7 +76,10 @@ public final class ThrottledSteps implements StepInterruptionPolicy {
         permittedNanos.set(System.nanoTime());
     }
 
-    /** The repository is often in the store that the job waits for, and may be away as long. */
+    /**
+     * Returns whether the job was asked to stop. Errors are ignored, because the job repository is often in the
+     * throttled database, and may be unavailable for the whole wait.
+     */
     private boolean isStopping(long id) {
         try {
             JobExecution job = jobs.getJobExecution(id);
@@ -97,7 +101,8 @@ public final class ThrottledSteps implements StepInterruptionPolicy {
             throw new JobInterruptedException("interrupted while it had to wait");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof NotPermittedException refused) {
-                step.addFailureException(refused); // of an interruption, Spring Batch keeps no reason
+                // Spring Batch does not keep the cause of an interruption, so record the refusal on the step.
+                step.addFailureException(refused);
                 throw new JobInterruptedException(refused.answer().toString());
             }
             throw new IllegalStateException(e.getCause());

@@ -1,4 +1,4 @@
-/** Steps of Spring Batch that ask freno between their chunks. */
+/** Throttles Spring Batch steps, by waiting for freno's permission between chunks. */
 @NullMarked
 package dev.freno.spring.batch;
 

@@ -10,14 +10,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Directories that are made once for this user, because that takes long. Each appears complete or not at all, also when somebody is killed. */
+/**
+ * A per-user cache of directories that are slow to create, such as an unpacked MariaDB. Each directory is moved into
+ * place atomically, so a killed process never leaves a partial directory in the cache.
+ */
 record Cache(Path directory) {
-    /** Fills a directory that is not there yet. */
-    interface Maker {
+    /** Creates and fills a directory for the cache. The target path does not exist yet. */
+    interface DirectoryBuilder {
         void make(Path target) throws IOException;
     }
 
-    /** By the environment's variables, or where the user has none that can be written, one that is gone with this JVM. */
+    /** The user's cache under XDG_CACHE_HOME or HOME, or a temporary cache for this JVM if neither is writable. */
     static final Cache OF_USER = find(System.getenv()).orElseGet(() -> new Cache(new LabDirectory().path()));
 
     static Optional<Cache> find(Map<String, String> environment) {
@@ -30,21 +33,21 @@ record Cache(Path directory) {
                 .findFirst();
     }
 
-    /** The directory of this name, which is made if it is not there. */
-    Path get(String name, Maker maker) {
-        Path kept = directory.resolve(name);
-        if (!Files.isDirectory(kept)) {
+    /** Returns the cached directory with this name, and creates the directory first if it is missing. */
+    Path get(String name, DirectoryBuilder builder) {
+        Path cached = directory.resolve(name);
+        if (!Files.isDirectory(cached)) {
             try (LabDirectory unfinished = new LabDirectory(directory)) {
                 Path made = unfinished.path().resolve("made");
-                maker.make(made);
-                Files.move(made, kept, StandardCopyOption.ATOMIC_MOVE);
+                builder.make(made);
+                Files.move(made, cached, StandardCopyOption.ATOMIC_MOVE);
             } catch (IOException e) {
-                boolean isByAnother = e instanceof FileSystemException && Files.isDirectory(kept);
-                if (!isByAnother) {
-                    throw new UncheckedIOException("cannot make " + kept, e);
+                boolean wasCreatedConcurrently = e instanceof FileSystemException && Files.isDirectory(cached);
+                if (!wasCreatedConcurrently) {
+                    throw new UncheckedIOException("cannot make " + cached, e);
                 }
             }
         }
-        return kept;
+        return cached;
     }
 }

@@ -10,16 +10,16 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
- * A database primary and the replicas that follow it, on this machine, on free ports of the loopback interface. Replicas count from 0.
+ * A database primary and its replicas, running on free loopback ports of this machine. Replicas are numbered from 0.
  * Thread-safe.
  *
- * <p>{@link #close()} ends all servers and removes all files. If this JVM ends without it, even by SIGKILL, the same happens within
- * seconds.
+ * <p>{@link #close()} kills all servers and removes all files. If this JVM ends without closing the cluster, even by
+ * SIGKILL, the same cleanup happens within seconds.
  */
 public abstract class DatabaseCluster<S extends DatabaseServer> implements AutoCloseable {
     final LabDirectory files;
 
-    /** The primary, then the replicas; filled once, before anybody else sees them. */
+    /** The primary, followed by the replicas. Filled once, before the cluster is visible to other threads. */
     final List<S> servers = new ArrayList<>();
 
     private final LabUser root;
@@ -32,7 +32,7 @@ public abstract class DatabaseCluster<S extends DatabaseServer> implements AutoC
         this.certificates = tls ? Optional.of(LabCertificates.create(files.path())) : Optional.empty();
     }
 
-    /** The one that takes writes at the beginning. */
+    /** Returns the server that started as the primary, even after a failover. */
     public final S primary() {
         return servers.getFirst();
     }
@@ -45,27 +45,27 @@ public abstract class DatabaseCluster<S extends DatabaseServer> implements AutoC
         return servers.subList(1, servers.size());
     }
 
-    /** The primary, then the replicas. */
+    /** Returns all servers of the cluster: the original primary, followed by the replicas. */
     public final List<S> servers() {
         return Collections.unmodifiableList(servers);
     }
 
-    /** What freno logs in with. It may read what freno asks for, and nothing else. */
+    /** Returns the database account for freno, which has only the privileges that freno's probes need. */
     public final LabUser probeUser() {
         return probe;
     }
 
-    /** May do everything on every server; what {@link DatabaseServer#connect()} uses. */
+    /** Returns the superuser account of all servers, which {@link DatabaseServer#connect()} uses. */
     public final LabUser rootUser() {
         return root;
     }
 
-    /** Present if the servers offer TLS. */
+    /** Returns the cluster's TLS certificates, or empty if the servers do not offer TLS. */
     public final Optional<LabCertificates> certificates() {
         return certificates;
     }
 
-    /** Where all files of this cluster are, until it is closed. The servers may write there. */
+    /** Returns the temporary directory with the cluster's files, which the servers may write to. Removed on close. */
     public final Path directory() {
         return files.path();
     }
@@ -79,17 +79,17 @@ public abstract class DatabaseCluster<S extends DatabaseServer> implements AutoC
         }
     }
 
-    /** Does the rest of a start. What has begun is closed if that fails. */
-    final void begin(Runnable rest) {
+    /** Runs the startup steps of the cluster, and closes the cluster if a step fails. */
+    final void startOrClose(Runnable startup) {
         try {
-            rest.run();
+            startup.run();
         } catch (RuntimeException | Error e) {
             close();
             throw e;
         }
     }
 
-    /** Waits for all of them, also when one fails: nothing may be going on behind the caller's back. */
+    /** Runs the action on all items in parallel. Waits for every action even if one fails, so none is left running. */
     static <T> void inParallel(List<T> all, Consumer<T> action) {
         try {
             CompletableFuture.allOf(all.stream()

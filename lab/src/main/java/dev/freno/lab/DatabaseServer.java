@@ -11,35 +11,35 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database server on this machine. Statements have two minutes. Connecting to a frozen one ends after 2 s, to any other, which may only be slow,
- * after a minute. Thread-safe.
+ * A database server that runs on this machine. Statements time out after two minutes. Connecting times out after 2 s if
+ * the server is frozen, and otherwise after a minute, because the machine may just be slow. Thread-safe.
  */
 public abstract class DatabaseServer extends ServerProcess {
     private static final Duration SHORT_LIMIT = Duration.ofSeconds(2);
 
     private final LabUser root;
 
-    /** For the next query, if nobody uses it: tests ask the same over and over, and a login costs far more than the question. */
-    private final AtomicReference<@Nullable Connection> kept = new AtomicReference<>();
+    /** An idle connection for the next query, because tests poll often and a login costs far more than a query. */
+    private final AtomicReference<@Nullable Connection> idleConnection = new AtomicReference<>();
 
-    /** @param root who may do everything */
+    /** @param root the superuser account of the database server */
     DatabaseServer(String name, LabUser root) {
         super(name, 0);
         this.root = root;
     }
 
-    /** What its driver finds it by, with some options, which give it so long to connect. */
+    /** Returns the server's JDBC URL, including the given connect timeout and other driver options. */
     abstract String url(Duration connectLimit);
 
-    /** A connection of whoever may do everything. The caller closes it. */
+    /** Opens a connection as the superuser. The caller must close the connection. */
     public final Connection connect() throws SQLException {
         return connect(root, "");
     }
 
     /**
-     * One of that account. The caller closes it.
+     * Opens a connection as the given user. The caller must close the connection.
      *
-     * @param options more of them for the driver, each with a {@code &} before it
+     * @param options additional JDBC URL options, each preceded by {@code &}
      */
     public final Connection connect(LabUser user, String options) throws SQLException {
         String url = url(isFrozen() ? SHORT_LIMIT : Eventually.LIMIT);
@@ -56,9 +56,9 @@ public abstract class DatabaseServer extends ServerProcess {
     }
 
     /**
-     * Executes statements on one connection, as whoever may do everything.
+     * Executes SQL statements in order on one connection, as the superuser.
      *
-     * @throws LabException if the server cannot be reached or refuses one
+     * @throws LabException if the server is unreachable or a statement fails
      */
     public final void execute(String... statements) {
         try (Connection connection = connect();
@@ -71,41 +71,41 @@ public abstract class DatabaseServer extends ServerProcess {
         }
     }
 
-    /** The first column of the first row as a whole number. */
+    /** Runs a query, and returns the first column of the first row as a long. */
     public final long queryLong(String sql) {
         return query(sql, row -> row.getLong(1)).orElseThrow();
     }
 
-    /** The first column of the first row as text; {@code null} for SQL's NULL. */
+    /** Runs a query, and returns the first column of the first row as text. SQL NULL becomes the string "null". */
     public final String queryText(String sql) {
         return query(sql, row -> String.valueOf(row.getString(1))).orElseThrow();
     }
 
-    /** What is read from a row. */
-    interface Reading<T> {
+    /** Converts the current row of a result set to a value. */
+    interface RowMapper<T> {
         T from(ResultSet row) throws SQLException;
     }
 
-    /** Reads the first row, if there is one. */
-    final <T> Optional<T> query(String sql, Reading<T> reading) {
-        Connection before = isFrozen() ? null : kept.getAndSet(null);
+    /** Runs a query, and returns the converted first row, or empty if there are no rows. */
+    final <T> Optional<T> query(String sql, RowMapper<T> mapper) {
+        Connection reused = isFrozen() ? null : idleConnection.getAndSet(null);
         try {
-            if (before != null) {
+            if (reused != null) {
                 try {
-                    return read(before, sql, reading);
+                    return queryAndKeepConnection(reused, sql, mapper);
                 } catch (SQLException mayBeRestarted) {
-                    // A new connection shows what is wrong.
+                    // The server may have restarted since the last query. Retry on a new connection.
                 }
             }
-            return read(connect(), sql, reading);
+            return queryAndKeepConnection(connect(), sql, mapper);
         } catch (SQLException e) {
             throw new LabException(this + ": " + e.getMessage(), e);
         }
     }
 
-    /** Closes the connection that waits for the next query: for who counts connections, or renames the database. */
+    /** Closes the cached idle connection, for tests that count connections or rename the database. */
     public final void hangUp() {
-        Connection idle = kept.getAndSet(null);
+        Connection idle = idleConnection.getAndSet(null);
         try {
             if (idle != null) {
                 idle.close();
@@ -115,17 +115,18 @@ public abstract class DatabaseServer extends ServerProcess {
         }
     }
 
-    /** Keeps the connection for the next query, unless this one fails. */
-    private <T> Optional<T> read(Connection connection, String sql, Reading<T> reading) throws SQLException {
+    /** Runs a query and caches the connection for the next query. If the query fails, the connection is closed. */
+    private <T> Optional<T> queryAndKeepConnection(Connection connection, String sql, RowMapper<T> mapper)
+            throws SQLException {
         Optional<T> row;
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
-            row = rows.next() ? Optional.of(reading.from(rows)) : Optional.empty();
+            row = rows.next() ? Optional.of(mapper.from(rows)) : Optional.empty();
         } catch (SQLException e) {
             connection.close();
             throw e;
         }
-        if (!kept.compareAndSet(null, connection)) {
+        if (!idleConnection.compareAndSet(null, connection)) {
             connection.close();
         }
         return row;

@@ -8,13 +8,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
- * Waits for what another process or thread does: asks until the answer is right or the limit has passed, every 10 ms
- * at first and, because each question costs work, every 50 ms later on. Blocks the caller; an interrupt ends the wait with an
- * error. The question is asked at least once, and once more after the limit, so that a slow machine does not fail a condition
- * that holds.
+ * Polls until a condition holds or a time limit passes, for tests that wait for another process or thread. The polling
+ * interval grows from 10 ms to 50 ms. An interrupt ends the wait with an error. The condition is tested once more after
+ * the limit, so that a slow machine does not fail a condition that holds.
  */
 public final class Eventually {
-    /** How long is waited where no limit is given; long enough for a busy machine. */
+    /** The default time limit for waiting on a condition, which is long enough for a busy machine. */
     public static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static final long MIN_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
@@ -22,16 +21,16 @@ public final class Eventually {
 
     private Eventually() {}
 
-    /** Something to check: it throws while it does not hold yet. */
+    /** An assertion to poll, which throws as long as the expected condition does not hold. */
     @FunctionalInterface
     public interface Check {
         void run() throws Exception;
     }
 
     /**
-     * Waits until the check passes.
+     * Repeats the assertion until it passes.
      *
-     * @throws AssertionError when the limit has passed; message and cause are those of the last failure
+     * @throws AssertionError after the time limit, with the message and cause of the last failure
      */
     public static void eventually(Duration limit, Check check) {
         long begin = System.nanoTime();
@@ -54,10 +53,10 @@ public final class Eventually {
     }
 
     /**
-     * Waits until the value is as wanted, and returns it.
+     * Polls a value until the value matches the predicate, and returns that value.
      *
-     * @param what names the value in the failure message
-     * @throws AssertionError when the limit has passed; the message shows the last value, or the last error
+     * @param what describes the value in the failure message
+     * @throws AssertionError after the time limit, with the last value or the last error in the message
      */
     public static <T> T eventually(String what, Duration limit, Callable<T> value, Predicate<? super T> wanted) {
         List<T> found = new ArrayList<>();
@@ -71,12 +70,12 @@ public final class Eventually {
         return found.getFirst();
     }
 
-    /** Waits until the condition is true; an {@link AssertionError} says when the limit has passed. */
+    /** Polls until the condition is true, and throws an {@link AssertionError} after the time limit. */
     public static void eventually(String what, Duration limit, Callable<Boolean> condition) {
         var _ = eventually(what, limit, condition, (Boolean holds) -> holds);
     }
 
-    /** The same with {@link #LIMIT}. */
+    /** Polls until the condition is true, for at most the default {@link #LIMIT}. */
     public static void eventually(String what, Callable<Boolean> condition) {
         eventually(what, LIMIT, condition);
     }

@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP proxy that stands for the network between two programs, and breaks as networks do. It passes bytes on until a
- * switch says otherwise; each switch acts at once on the connections there are and on those that come, and stays until
- * {@link #heal()}. Switches add up: one {@link Flow} may be slow while the other one hangs.
+ * A TCP proxy that injects network faults between two programs. Each fault applies at once to existing and new
+ * connections, and lasts until {@link #heal()}. Faults can be combined: one {@link Flow} (direction) may be slow while
+ * the other hangs.
  *
- * <p>It keeps at most a mebibyte for each direction of each connection, and takes no more from a sender who is ahead by that.
- * Thread-safe. The switches return when they have taken effect.
+ * <p>The proxy buffers at most 1 MiB per connection and direction, and then stops reading from the sender. Thread-safe.
+ * Each fault is in effect when its method returns.
  */
 public final class FaultProxy implements AutoCloseable {
     private final InetSocketAddress address;
@@ -36,11 +36,11 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Starts one that passes.
+     * Starts a proxy that forwards traffic without any faults.
      *
-     * @param address where it listens: a loopback address and a port that is free there
-     * @param target where it connects to, for each connection that it takes; nobody needs to listen there yet
-     * @throws UncheckedIOException if it cannot listen
+     * @param address the loopback address and free port to listen on
+     * @param target the address to forward each connection to, which need not be listening yet
+     * @throws UncheckedIOException if the proxy cannot bind its address
      */
     public static FaultProxy start(InetSocketAddress address, InetSocketAddress target) {
         FaultProxy proxy = new FaultProxy(address, target);
@@ -48,7 +48,7 @@ public final class FaultProxy implements AutoCloseable {
         return proxy;
     }
 
-    /** One on a free port of 127.0.0.1, to a port there. */
+    /** Starts a proxy on a free port of 127.0.0.1 that forwards to the given local port. */
     public static FaultProxy to(int port) {
         InetAddress localhost = InetAddress.ofLiteral(ServerProcess.LOCALHOST);
         return start(new InetSocketAddress(localhost, FreePorts.next()), new InetSocketAddress(localhost, port));
@@ -58,43 +58,44 @@ public final class FaultProxy implements AutoCloseable {
         return address.getPort();
     }
 
-    /** How many connections it has at the moment, those among them whose ends have not learned of it yet. */
+    /** Returns the number of open proxied connections, including those whose endpoints have not yet noticed a fault. */
     public int connections() {
         return connections.size();
     }
 
-    /** How many connections it has taken so far. */
+    /** Returns the total number of connections that the proxy has accepted. */
     public int accepted() {
         return accepted.get();
     }
 
-    /** Leads new connections to another port of 127.0.0.1; those that are there stay where they are. */
+    /** Forwards new connections to another port of 127.0.0.1. Existing connections keep their target. */
     public void leadTo(int port) {
         target = new InetSocketAddress(target.getAddress(), port);
     }
 
-    /** What goes from those who have connected to the target. */
+    /** Returns the direction of traffic from the clients to the target server. */
     public Flow forth() {
         return forth;
     }
 
-    /** What goes from the target to those who have connected. */
+    /** Returns the direction of traffic from the target server to the clients. */
     public Flow back() {
         return back;
     }
 
-    /** Both flows hang. */
+    /** Holds back all traffic in both directions, without closing any connection. */
     public void hang() {
         forth.hang();
         back.hang();
     }
 
-    /** Closes all connections, and refuses new ones. */
+    /** Closes all proxied connections, and refuses new connections until {@link #heal()}. */
     public synchronized void cut() {
         try {
             if (listener != null && acceptor != null) {
                 listener.close();
-                acceptor.join(); // new connections are refused only when nobody waits for them any more
+                // The socket keeps accepting connections until the thread blocked in accept() has left.
+                acceptor.join();
                 Eventually.eventually("new connections are refused", this::isRefusing);
             }
         } catch (IOException e) {
@@ -106,7 +107,10 @@ public final class FaultProxy implements AutoCloseable {
         connections.forEach(ProxiedConnection::close);
     }
 
-    /** A closed listener may still take connections: a program that another thread is just starting has a copy of it for a moment. */
+    /**
+     * Tests whether connections are refused. A closed listening socket may briefly accept connections, because a child
+     * process that another thread is starting holds a copy of the file descriptor.
+     */
     private boolean isRefusing() {
         try (Socket _ = new Socket(address.getAddress(), address.getPort())) {
             return false;
@@ -115,14 +119,14 @@ public final class FaultProxy implements AutoCloseable {
         }
     }
 
-    /** Resets all connections at once; new ones are taken as before. */
+    /** Resets all existing connections with a TCP RST. New connections are still accepted. */
     public void reset() {
         connections.forEach(ProxiedConnection::reset);
     }
 
     /**
-     * Ends every fault. What hung arrives now; a connection that has lost bytes on the way is reset, as no stream can go on
-     * behind a gap.
+     * Ends all faults, and delivers the traffic that was held back. Connections that lost bytes are reset, because a
+     * TCP stream cannot continue after a gap.
      */
     public synchronized void heal() {
         connections.stream().filter(ProxiedConnection::hasGap).forEach(ProxiedConnection::reset);
@@ -150,11 +154,11 @@ public final class FaultProxy implements AutoCloseable {
                 connection.start(target, forth, back);
             }
         } catch (IOException e) {
-            // closed, which is how a cut ends this
+            // cut() closed the listening socket, which ends the accept loop.
         }
     }
 
-    /** Closes all connections and stops listening, for good. Idempotent. */
+    /** Closes all proxied connections and stops listening permanently. Idempotent. */
     @Override
     public synchronized void close() {
         closed = true;

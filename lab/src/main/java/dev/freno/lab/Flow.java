@@ -3,7 +3,7 @@ package dev.freno.lab;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The bytes that go one way through a {@link FaultProxy}, and what happens to them until it is healed. Thread-safe. */
+/** One direction of traffic through a {@link FaultProxy}, with the faults that apply to it. Thread-safe. */
 public final class Flow {
     private volatile boolean dropping;
     private boolean held;
@@ -19,22 +19,22 @@ public final class Flow {
         limit(Long.MAX_VALUE);
     }
 
-    /** All bytes, ends of streams and new connections are kept back, and nobody is told, as when a cable is pulled out. */
+    /** Silently holds back all bytes, ends of streams and new connections, as if the network cable were unplugged. */
     public synchronized void hang() {
         held = true;
     }
 
-    /** All bytes are lost for good; connections that lost some never recover. */
+    /** Discards all bytes in this direction. A connection that has lost bytes never recovers. */
     public void drop() {
         dropping = true;
     }
 
-    /** Bytes arrive so much later. Zero ends it for those that come. */
+    /** Adds latency to all bytes in this direction. A delay of zero removes the latency. */
     public synchronized void delay(Duration delay) {
         delayNanos = delay.toNanos();
     }
 
-    /** Each connection carries no more than so many bytes a second; positive. */
+    /** Limits the bandwidth of each connection to the given positive number of bytes per second. */
     public synchronized void limit(long bytes) {
         bytesPerSecond = bytes;
         notifyAll();
@@ -44,18 +44,18 @@ public final class Flow {
         return dropping;
     }
 
-    /** Blocks until what came at this instant of {@link System#nanoTime()} may pass. */
-    synchronized void awaitPassage(long cameNanos) throws InterruptedException {
-        while (held || cameNanos + delayNanos > System.nanoTime()) {
+    /** Blocks until bytes that arrived at this {@link System#nanoTime()} may be forwarded, given any hang or delay. */
+    synchronized void awaitPassage(long arrivedNanos) throws InterruptedException {
+        while (held || arrivedNanos + delayNanos > System.nanoTime()) {
             if (held) {
                 wait();
             } else {
-                TimeUnit.NANOSECONDS.timedWait(this, cameNanos + delayNanos - System.nanoTime());
+                TimeUnit.NANOSECONDS.timedWait(this, arrivedNanos + delayNanos - System.nanoTime());
             }
         }
     }
 
-    /** Blocks for as long as so many bytes take at the speed of this link; {@link #heal} and a new limit end that early. */
+    /** Blocks for the time that these bytes take at the bandwidth limit. Changing the limit ends the wait early. */
     synchronized void awaitTransport(int bytes) throws InterruptedException {
         long start = System.nanoTime();
         long limit = bytesPerSecond;

@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Free TCP ports. They lie below the system's ephemeral range, so that no outgoing connection takes one while the
- * server that owns it is down, and each is given out once in this JVM. Another process may still take one before it is
- * bound: who binds should try again with the next. Thread-safe.
+ * Allocates free TCP ports for test servers. The ports are below the ephemeral range, so that no outgoing connection
+ * takes a port while its server is down. Each port is handed out once per JVM. Another process may still take a port
+ * before it is bound, so callers should retry with a new port. Thread-safe.
  */
 public final class FreePorts {
     private static final int LOWEST = 10_000;
@@ -21,33 +21,33 @@ public final class FreePorts {
     private static final int ATTEMPTS = 1_000;
     private static final int HIGHEST = firstEphemeral(Path.of("/proc/sys/net/ipv4/ip_local_port_range"));
 
-    /** Test processes side by side take a part of the range each; the build numbers them from 1. */
+    /** The port range is split into this many parts, one for each parallel test JVM. The build numbers JVMs from 1. */
     private static final int PARTS = 8;
 
     private static final int PROCESS = Integer.getInteger("freno.lab.process", 0);
     private static final int WIDTH = PROCESS == 0 ? HIGHEST - LOWEST : (HIGHEST - LOWEST) / PARTS;
     private static final int FIRST = LOWEST + PROCESS % PARTS * WIDTH;
 
-    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+    private static final Set<Integer> ALLOCATED = ConcurrentHashMap.newKeySet();
 
     private FreePorts() {}
 
     /**
-     * A port that nothing listens on at the moment of the call.
+     * Returns a TCP port on which nothing is listening at the time of the call.
      *
-     * @throws IllegalStateException if none is found in 1,000 attempts
+     * @throws IllegalStateException if no free port is found in 1,000 attempts
      */
     public static int next() {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, FIRST + WIDTH);
-            if (isFree(port) && GIVEN.add(port)) {
+            if (isFree(port) && ALLOCATED.add(port)) {
                 return port;
             }
         }
         throw new IllegalStateException("no free port between " + FIRST + " and " + (FIRST + WIDTH));
     }
 
-    /** The first port of the kernel's ephemeral range, or the usual one where the file is missing or leaves no room. */
+    /** Reads the first port of the kernel's ephemeral range, or returns 32768 if the value is unreadable or too low. */
     static int firstEphemeral(Path file) {
         try {
             int first = Integer.parseInt(Files.readString(file).strip().split("\\s+", 2)[0]);

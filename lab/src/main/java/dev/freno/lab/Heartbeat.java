@@ -13,18 +13,19 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the time into {@code meta.heartbeat} on the primary, over and over, in a daemon thread of its own. What a
- * replica shows there tells how far behind it is. The time is UTC with microseconds, whatever the sessions' time zone.
+ * Continuously writes the current time into {@code meta.heartbeat} on the primary, from a daemon thread. The age of
+ * that timestamp on a replica is the replica's lag. Timestamps are in UTC with microseconds, regardless of the session
+ * time zone.
  *
- * <p>While the primary cannot be reached the writer keeps trying, ten times a second. Thread-safe.
+ * <p>While the primary is unreachable, the writer retries ten times a second. Thread-safe.
  */
 public final class Heartbeat implements AutoCloseable {
-    /** A metric query for freno: the lag in seconds, as a decimal with microseconds. Right in any time zone. */
+    /** A metric query for freno that returns the heartbeat lag in seconds, with microseconds, in any time zone. */
     public static final String LAG_QUERY =
             "select timestampdiff(microsecond, ts, utc_timestamp(6)) * 0.000001 from meta.heartbeat order by ts desc"
                     + " limit 1";
 
-    /** The time of the heartbeat that a server has, in microseconds since the epoch. */
+    /** Selects the latest heartbeat timestamp that a server has applied, in microseconds since the epoch. */
     static final String APPLIED_QUERY =
             "select timestampdiff(microsecond, '1970-01-01', ts) from meta.heartbeat where id = 1";
 
@@ -32,13 +33,15 @@ public final class Heartbeat implements AutoCloseable {
             "update meta.heartbeat set ts = timestampadd(microsecond, ?, '1970-01-01') where id = 1";
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** For how long it is remembered when a heartbeat was written. */
+    /** The time for which the commit time of each heartbeat is retained. */
     private static final long REMEMBERED_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final Thread thread =
             Thread.ofPlatform().daemon().name("lab-heartbeat").unstarted(this::run);
 
-    /** When a heartbeat was surely committed, by {@link System#nanoTime()}, for its time in microseconds. */
+    /**
+     * Maps each heartbeat's timestamp in microseconds to the {@link System#nanoTime()} at which its commit returned.
+     */
     private final ConcurrentSkipListMap<Long, Long> committed = new ConcurrentSkipListMap<>();
 
     private volatile long intervalNanos = Duration.ofMillis(10).toNanos();
@@ -55,12 +58,12 @@ public final class Heartbeat implements AutoCloseable {
         thread.start();
     }
 
-    /** Writes in this interval from now on; in the beginning every 10 ms. */
+    /** Sets the interval between heartbeat writes. The initial interval is 10 ms. */
     public void every(Duration interval) {
         intervalNanos = interval.toNanos();
     }
 
-    /** No more writes until {@link #resume()}; one under way may still be committed. */
+    /** Stops writing heartbeats until {@link #resume()}. A write in progress may still commit. */
     public void pause() {
         paused = true;
     }
@@ -70,7 +73,7 @@ public final class Heartbeat implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    /** No more writes to this primary, also where one hangs; the caller calls {@link #moveTo} next. */
+    /** Stops writing heartbeats to the current primary, and aborts a hung write. Call {@link #moveTo} next. */
     void leave() {
         primary = null;
         Connection left = connection;
@@ -83,7 +86,10 @@ public final class Heartbeat implements AutoCloseable {
         }
     }
 
-    /** Writes to another primary from now on. What that one never got is lost, and nobody lacks it. Returns after the first write. */
+    /**
+     * Switches the heartbeat to a new primary, and waits for the first write unless paused. Heartbeats that the new
+     * primary never received are forgotten, so that they do not count as lag.
+     */
     void moveTo(LabServer next) {
         long applied = next.queryLong(APPLIED_QUERY);
         committed.tailMap(applied, false).clear();
@@ -95,15 +101,18 @@ public final class Heartbeat implements AutoCloseable {
     }
 
     /**
-     * Since when a server is behind that has this heartbeat and no later one: when the next one was committed, by {@link
-     * System#nanoTime()}. Empty if there is none.
+     * Returns the {@link System#nanoTime()} since which a server that has applied the given heartbeat is lagging. That
+     * is the commit time of the next heartbeat, or empty if no later heartbeat exists.
      */
     OptionalLong missingSinceNanos(long appliedMicros) {
         Map.Entry<Long, Long> next = committed.higherEntry(appliedMicros);
         return next == null ? OptionalLong.empty() : OptionalLong.of(next.getValue());
     }
 
-    /** Waits for one that is begun after this call. From the instant that is returned on, who applies nothing any more is behind. */
+    /**
+     * Waits for a heartbeat that begins after this call, and returns its commit time by {@link System#nanoTime()}. A
+     * stalled replica is lagging from that time on.
+     */
     public long awaitNext() {
         long now = nowMicros();
         return Eventually.eventually(
@@ -124,7 +133,7 @@ public final class Heartbeat implements AutoCloseable {
                     connection = opened;
                     writeOn(server, update);
                 } catch (SQLException e) {
-                    // it is down, or was left
+                    // The primary is down, or leave() aborted the connection. Retry after a pause.
                 }
             }
             LockSupport.parkNanos(RETRY_NANOS);
@@ -149,7 +158,7 @@ public final class Heartbeat implements AutoCloseable {
         }
     }
 
-    /** Ends the writer for good. Does not wait for a write under way. */
+    /** Stops the heartbeat writer permanently, without waiting for a write in progress. */
     @Override
     public void close() {
         running = false;

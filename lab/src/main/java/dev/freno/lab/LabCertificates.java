@@ -9,17 +9,17 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The certificates of one cluster, as PEM files that vanish with it, valid for 30 days. Immutable.
+ * The TLS certificates of one test cluster, as PEM files that are valid for 30 days and are removed with the cluster.
+ * Immutable.
  *
- * @param authority the certificate of the authority that signed the servers' certificate: what a client trusts
- * @param serverCertificate of all servers, for {@code localhost}, {@code 127.0.0.1} and {@code ::1}; not for
- *     {@linkplain LabConfig#withExtraAddresses extra addresses}, so that a wrong name can be tried with these
- * @param serverKey the private key to it, PKCS #8
- * @param stranger the certificate of another authority that has signed nothing here: a client that trusts only this one
- *     must refuse to connect
+ * @param authority the certificate of the CA that signed the server certificate, for clients to trust
+ * @param serverCertificate the certificate of all servers, for {@code localhost}, {@code 127.0.0.1} and {@code ::1}. It
+ *     omits the {@linkplain LabConfig#withExtraAddresses extra addresses}, so that tests can cause a name mismatch
+ * @param serverKey the private key of the server certificate, in PKCS #8
+ * @param stranger the certificate of an unrelated CA. A client that trusts only this CA must refuse to connect
  */
 public record LabCertificates(Path authority, Path serverCertificate, Path serverKey, Path stranger) {
-    /** Makes new ones in a directory that is there; each call makes authorities of its own. */
+    /** Generates new CAs and a server certificate, and writes their PEM files into an existing directory. */
     public static LabCertificates create(Path directory) {
         try {
             Instant now = Instant.now();
@@ -47,7 +47,7 @@ public record LabCertificates(Path authority, Path serverCertificate, Path serve
                     Files.writeString(directory.resolve("server.pem"), server.getCertificatePEM()),
                     Files.writeString(directory.resolve("server-key.pem"), server.getPrivateKeyPEM()),
                     Files.writeString(directory.resolve("stranger-ca.pem"), stranger.getCertificatePEM()));
-        } catch (Exception e) { // what the builder declares
+        } catch (Exception e) { // CertificateBuilder declares plain Exception
             throw new LabException("cannot make certificates", e);
         }
     }

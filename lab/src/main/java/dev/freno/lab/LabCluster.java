@@ -3,39 +3,40 @@ package dev.freno.lab;
 import java.time.Duration;
 
 /**
- * A MariaDB primary with replicas in GTID replication. The switches act on one server and return when it is done: what they do is real, not
- * simulated. Undo them with {@link #heal(int)}.
+ * A MariaDB primary with replicas in GTID replication. The methods inject real faults into one server, such as stopping
+ * replication or killing the process, and return when the fault is in effect. Undo the faults with {@link #heal(int)}.
  */
 public final class LabCluster extends DatabaseCluster<LabServer> {
-    /** What replicas log in with at the primary. */
+    /** The account that replicas use to connect to their replication source. */
     final LabUser replicator = LabUser.named("replicator");
 
     private final Heartbeat heartbeat;
 
-    /** The one that takes writes. */
-    private volatile LabServer leader;
+    /** The server that is currently the primary, which changes with each promotion. */
+    private volatile LabServer currentPrimary;
 
-    /** Where it was when it became that. */
-    private String promotedAt = "";
+    /** The GTID position of the current primary at the time of its promotion. */
+    private String promotionPosition = "";
 
     private LabCluster(LabConfig config, MariaDb mariaDb) {
         super(new LabDirectory(), "root", config.tls());
         for (int id = 1; id <= config.replicas() + 1; id++) {
             servers.add(new LabServer(id, config, mariaDb, this));
         }
-        leader = primary();
-        heartbeat = new Heartbeat(leader);
+        currentPrimary = primary();
+        heartbeat = new Heartbeat(currentPrimary);
     }
 
     /**
-     * Starts it; takes a few seconds, and some more the first time, when MariaDB is unpacked into the user's cache.
+     * Starts a MariaDB cluster. This takes a few seconds, and longer the first time, when MariaDB is unpacked into the
+     * user's cache.
      *
-     * @throws LabException if MariaDB is not found or does not run here; the message has the server's log
+     * @throws LabException if MariaDB is not found or fails to start, with the server's log in the message
      */
     public static LabCluster start(LabConfig config) {
         MariaDb mariaDb = MariaDb.find();
         LabCluster cluster = new LabCluster(config, mariaDb);
-        cluster.begin(() -> {
+        cluster.startOrClose(() -> {
             mariaDb.initialise(cluster.primary().data(), cluster, cluster.replicator);
             cluster.startServers();
         });
@@ -45,73 +46,76 @@ public final class LabCluster extends DatabaseCluster<LabServer> {
     private void startServers() {
         replicas().forEach(replica -> LabDirectory.copy(primary().data(), replica.data()));
         inParallel(servers, LabServer::start);
-        inParallel(replicas(), replica -> replica.follow(leader.port()));
+        inParallel(replicas(), replica -> replica.replicateFrom(currentPrimary.port()));
         heartbeat.start();
         inParallel(replicas(), LabServer::awaitCaughtUp);
     }
 
-    /** The one that takes writes now. */
-    LabServer leader() {
-        return leader;
+    /** Returns the server that is currently the primary, which may be a promoted replica. */
+    LabServer currentPrimary() {
+        return currentPrimary;
     }
 
     public Heartbeat heartbeat() {
         return heartbeat;
     }
 
-    /** STOP SLAVE SQL_THREAD: changes arrive and are not applied. Seconds_Behind_Master is NULL. */
+    /** Stops a replica's SQL thread, so that changes arrive but are not applied. Seconds_Behind_Master becomes NULL. */
     public void stallReplica(int index) {
         replica(index).execute("STOP SLAVE SQL_THREAD");
     }
 
-    /** STOP SLAVE IO_THREAD: changes no longer arrive. Seconds_Behind_Master is NULL. */
+    /** Stops a replica's I/O thread, so that changes no longer arrive. Seconds_Behind_Master becomes NULL. */
     public void breakReplication(int index) {
         replica(index).execute("STOP SLAVE IO_THREAD");
     }
 
-    /** MASTER_DELAY: replication runs so many whole seconds behind. Zero ends it. */
+    /** Delays a replica by whole seconds with MASTER_DELAY. A delay of zero restores normal replication. */
     public void delayReplica(int index, Duration delay) {
         replica(index).delay(delay);
     }
 
     /**
-     * Has a replica get no more of the primary's changes than this. It answers as fast as before, and falls behind when more is
-     * written.
+     * Limits the bandwidth of a replica's replication link. The replica still responds to queries at full speed, but
+     * lags when the primary writes more than the limit.
      *
-     * @param kilobytesPerSecond of the binary log, positive
+     * @param kilobytesPerSecond the positive value for {@code read_binlog_speed_limit}
      */
     public void limitReplica(int index, int kilobytesPerSecond) {
         replica(index).execute("SET GLOBAL read_binlog_speed_limit=" + kilobytesPerSecond);
     }
 
-    /** SIGSTOP: connections stay open, new ones are accepted by the kernel, and nothing is ever answered. */
+    /** Freezes a replica with SIGSTOP. The kernel keeps and accepts connections, but the server never responds. */
     public void freeze(int index) {
         replica(index).freeze();
     }
 
     /**
-     * Slows a replica's process down to a share of its speed, by SIGSTOP and SIGCONT ten times a second. How far it falls
-     * behind depends on how much is written.
+     * Slows down a replica's process by sending SIGSTOP and SIGCONT ten times a second. The resulting lag depends on
+     * the write rate.
      *
-     * @param share more than 0 and less than 1
+     * @param share the fraction of time that the process runs, between 0 and 1 exclusive
      */
     public void slowReplica(int index, double share) {
         replica(index).slowDown(replica(index).pid(), share);
     }
 
-    /** Ends what {@link #slowReplica}, {@link #limitReplica} or {@link #freeze} began, without waiting until it has caught up. */
+    /**
+     * Undoes {@link #slowReplica}, {@link #limitReplica} or {@link #freeze}, without waiting for the replica to catch
+     * up.
+     */
     public void releaseReplica(int index) {
         replica(index).release();
     }
 
-    /** SIGKILL: connections are reset, new ones refused. */
+    /** Kills a replica with SIGKILL, so that its connections are reset and new connections are refused. */
     public void kill(int index) {
         replica(index).kill();
     }
 
     /**
-     * Undoes all of the above on a replica, and waits until it has what the primary had at the time of the call. A
-     * dead one is started again on its port with its data. Does no harm to a healthy one. The primary must be up.
+     * Undoes all faults on a replica, and waits until the replica has caught up with the primary. A dead replica is
+     * restarted with the same port and data. Harmless for a healthy replica. The primary must be up.
      *
      * @throws LabException if the replica has not caught up after two minutes
      */
@@ -128,63 +132,64 @@ public final class LabCluster extends DatabaseCluster<LabServer> {
     }
 
     /**
-     * Has a replica get its changes from this port of 127.0.0.1: that of another replica, or of a {@link FaultProxy} before the
-     * primary.
+     * Points a replica at another replication source on 127.0.0.1, such as another replica or a {@link FaultProxy} in
+     * front of the primary.
      */
     public void redirectReplica(int index, int port) {
-        replica(index).follow(port);
+        replica(index).replicateFrom(port);
     }
 
     /**
-     * Fails over. A replica applies what it has received, and all that the primary has if that one answers; then it takes the
-     * writes, those of the heartbeat too, and the others follow it. The old primary is left as it is, dead or alive and writable: see
-     * {@link #demotePrimary()}. All replicas must be up; their applier may be stopped.
+     * Promotes a replica to primary. The replica first applies its relay log, and catches up fully if the old primary
+     * is responsive. The other replicas and the heartbeat then switch to the new primary. The old primary is left
+     * unchanged, dead or writable; see {@link #demotePrimary()}. All replicas must be up, but their SQL threads may be
+     * stopped.
      */
     public synchronized void promote(int index) {
         promote(replica(index));
     }
 
     private void promote(LabServer next) {
-        LabServer before = leader;
+        LabServer before = currentPrimary;
         heartbeat.leave();
         if (before.isAlive() && !before.isFrozen()) {
             next.awaitCaughtUp();
         }
-        promotedAt = next.lead();
-        leader = next;
+        promotionPosition = next.promote();
+        currentPrimary = next;
         for (LabServer other : replicas()) {
             if (other != before && other != next) {
-                other.rejoin(promotedAt);
+                other.rejoin(promotionPosition);
             }
         }
-        // On a busy machine, the others need a second for that: nobody could see that they lack what is written
-        // meanwhile.
+        // Move the heartbeat last. On a busy machine, repointing the replicas takes a second, during which freno could
+        // not detect that they lack the new primary's writes.
         heartbeat.moveTo(next);
     }
 
-    /** After {@link #promote}: the old primary, started again if it is dead, follows the new one, and takes no writes. */
+    /** After {@link #promote}, makes the old primary a read-only replica of the new primary, restarting it if dead. */
     public synchronized void demotePrimary() {
         primary().revive();
-        primary().rejoin(promotedAt);
+        primary().rejoin(promotionPosition);
     }
 
     /**
-     * Lets the primary go on, or starts it again, and gives its role back to it. Replicas reconnect by themselves within two
-     * seconds.
+     * Thaws or restarts the original primary, and makes it the primary again if a replica was promoted. Replicas
+     * reconnect by themselves within two seconds.
      */
     public synchronized void healPrimary() {
         primary().revive();
-        LabServer promoted = leader;
+        LabServer promoted = currentPrimary;
         if (promoted != primary()) {
             replicas().forEach(LabServer::revive);
             demotePrimary();
             promote(primary());
-            promoted.rejoin(promotedAt);
+            promoted.rejoin(promotionPosition);
         }
         primary().execute("SET GLOBAL read_only=0");
     }
 
-    /** Heals the primary, then all replicas, and lets the heartbeat run. */
+    /** Undoes all faults on the primary and then on the replicas, and resumes the heartbeat. */
     public void healAll() {
         healPrimary();
         heartbeat.resume();

@@ -5,15 +5,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a cluster looks like. Immutable.
+ * The configuration of a test cluster. Immutable.
  *
- * @param replicas how many follow the primary
- * @param version the major version of PostgreSQL, 13 to 18; 0 for the newest that is installed, or 18
- * @param settings of all servers, by name: options of {@code mariadbd}, or lines of {@code postgresql.conf}
+ * @param replicas the number of replicas
+ * @param version the major version of PostgreSQL, 13 to 18, or 0 for the newest installed version (18 if none is
+ *     installed)
+ * @param settings the settings of all servers, as options of {@code mariadbd} or lines of {@code postgresql.conf}
  * @param tls whether the servers offer TLS, with certificates from {@link DatabaseCluster#certificates()}
  */
 public record LabConfig(int replicas, int version, Map<String, String> settings, boolean tls) {
-    /** A primary with so many replicas, of any version, without TLS. */
+    /** Returns the configuration of a primary with the given number of replicas, of any version and without TLS. */
     public static LabConfig of(int replicas) {
         return new LabConfig(replicas, 0, Map.of(), false);
     }
@@ -23,8 +24,8 @@ public record LabConfig(int replicas, int version, Map<String, String> settings,
     }
 
     /**
-     * With one more setting, such as {@code max_slot_wal_keep_size} and {@code 64MB}. The size of a segment of PostgreSQL's log counts, too:
-     * {@code wal_segment_size}, in whole megabytes without a unit.
+     * Returns a copy with one more server setting, such as {@code max_slot_wal_keep_size} = {@code 64MB}. PostgreSQL's
+     * {@code wal_segment_size} is also accepted, in whole megabytes without a unit.
      */
     public LabConfig with(String setting, String value) {
         Map<String, String> more = new TreeMap<>(settings);
@@ -32,7 +33,7 @@ public record LabConfig(int replicas, int version, Map<String, String> settings,
         return new LabConfig(replicas, version, more, tls);
     }
 
-    /** Every server of MariaDB listens on these loopback addresses, too, so that one server can play many hosts. */
+    /** Makes each MariaDB server also listen on these loopback addresses, so that one server can act as many hosts. */
     public LabConfig withExtraAddresses(List<String> addresses) {
         return with("bind-address", ServerProcess.LOCALHOST + "," + String.join(",", addresses));
     }

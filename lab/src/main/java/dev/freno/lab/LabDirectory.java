@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A directory, under {@code java.io.tmpdir} where nothing else is said, that is removed when it is closed, or when this JVM is gone. */
+/** A temporary directory, by default under {@code java.io.tmpdir}, that is removed on close or when this JVM ends. */
 class LabDirectory implements AutoCloseable {
     private static final long REMOVAL_LIMIT_SECONDS = 120;
 
     /**
-     * Killed servers may still be writing while their files are removed, hence the repetition, for 30 seconds. A PostgreSQL that is killed
-     * leaves a segment of shared memory, too, which its file names.
+     * The shell script that removes the directory when its input closes. It retries for 30 seconds, because servers
+     * that are being killed may still write files. It also removes the shared memory segment that a killed PostgreSQL
+     * leaves behind, whose id is in postmaster.pid.
      */
     private static final String REMOVE_AT_END = """
         trap '' HUP INT QUIT TERM
@@ -58,12 +59,12 @@ class LabDirectory implements AutoCloseable {
         }
     }
 
-    /** An option for servers, which run as root only when told so; none where this JVM is somebody else's. */
+    /** Returns {@code --user=root} if this JVM runs as root, because MySQL and MariaDB otherwise refuse to start. */
     final List<String> userOption() {
         return isOfRoot() ? List.of("--user=root") : List.of();
     }
 
-    /** Copies a directory with all that is in it, also from within an archive, to one that is not there yet. */
+    /** Recursively copies a directory, which may be inside an archive, to a path that does not exist yet. */
     static void copy(Path from, Path to) {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {

@@ -2,7 +2,7 @@ package dev.freno.lab;
 
 import org.jspecify.annotations.Nullable;
 
-/** The lab could not do what was asked: binaries not found, a server that does not start, a statement refused. */
+/** Thrown when a test database operation fails, such as finding the binaries, starting a server or a statement. */
 public final class LabException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

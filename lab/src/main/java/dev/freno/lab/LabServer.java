@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** One server of a lab cluster, and its link to the one that it follows. */
+/** One MariaDB server of a {@link LabCluster}, with the operations that control its replication. */
 public final class LabServer extends DatabaseServer {
     private static final int CATCH_UP_SECONDS = 120;
 
@@ -15,9 +15,9 @@ public final class LabServer extends DatabaseServer {
     private final List<String> command;
 
     /**
-     * Starts nothing.
+     * Prepares the server's command line, without starting the server.
      *
-     * @param id {@code server_id}: 1 is the primary
+     * @param id the {@code server_id}, which is 1 for the primary
      */
     LabServer(int id, LabConfig config, MariaDb mariaDb, LabCluster cluster) {
         super(id == 1 ? "primary" : "replica " + (id - 2), cluster.rootUser());
@@ -26,7 +26,7 @@ public final class LabServer extends DatabaseServer {
         this.command = mariaDb.command(mariaDb.daemon(), data, cluster.files);
         command.addAll(List.of(
                 "--pid-file=" + data.resolve("pid"),
-                "--socket=", // its path would be limited to 107 bytes, and nothing here uses it
+                "--socket=", // no Unix socket: it is not needed, and its path is limited to 107 bytes
                 "--bind-address=" + LOCALHOST,
                 "--max-connections=500",
                 "--table-open-cache=400",
@@ -36,12 +36,12 @@ public final class LabServer extends DatabaseServer {
                 "--performance-schema=OFF",
                 "--log-warnings=1",
                 "--server-id=" + id,
-                "--log-bin=binlog", // any replica may become a primary
+                "--log-bin=binlog", // every server needs a binlog, because any replica may be promoted
                 "--relay-log=relay",
                 "--log-slave-updates",
                 "--binlog-format=ROW",
                 "--max-binlog-size=16M",
-                "--binlog-expire-logs-seconds=900", // the heartbeat alone writes 100 MB an hour
+                "--binlog-expire-logs-seconds=900", // the heartbeat alone writes 100 MB of binlog an hour
                 "--innodb-flush-log-at-trx-commit=2",
                 id == 1 ? "--read-only=OFF" : "--read-only=ON"));
         command.addAll(cluster.certificates()
@@ -67,7 +67,7 @@ public final class LabServer extends DatabaseServer {
         return data;
     }
 
-    /** How old the heartbeat is on this server: the answer to {@link Heartbeat#LAG_QUERY}. */
+    /** Returns the age of the heartbeat on this server, as measured by {@link Heartbeat#LAG_QUERY}. */
     public Duration heartbeatLag() {
         return Duration.ofNanos(query(Heartbeat.LAG_QUERY, row -> row.getBigDecimal(1))
                 .orElseThrow()
@@ -75,29 +75,29 @@ public final class LabServer extends DatabaseServer {
                 .longValue());
     }
 
-    /** Seconds_Behind_Master; empty if it is NULL, because replication is stopped or broken, or not a replica. */
+    /** Returns Seconds_Behind_Master, or empty if replication is stopped or broken, or the server is not a replica. */
     public OptionalLong secondsBehindPrimary() {
-        return status("Seconds_Behind_Master")
+        return replicaStatus("Seconds_Behind_Master")
                 .filter(seconds -> !seconds.equals("null"))
                 .map(seconds -> OptionalLong.of(Long.parseLong(seconds)))
                 .orElse(OptionalLong.empty());
     }
 
-    /** What SHOW SLAVE STATUS says in this column; empty where this is no replica. */
-    private Optional<String> status(String column) {
+    /** Returns one column of SHOW SLAVE STATUS, or empty if the server is not a replica. */
+    private Optional<String> replicaStatus(String column) {
         return query("SHOW SLAVE STATUS", row -> String.valueOf(row.getString(column)));
     }
 
     private boolean isReplicating() {
-        return status("Slave_IO_Running").equals(Optional.of("Yes"))
-                && status("Slave_SQL_Running").equals(Optional.of("Yes"));
+        return replicaStatus("Slave_IO_Running").equals(Optional.of("Yes"))
+                && replicaStatus("Slave_SQL_Running").equals(Optional.of("Yes"));
     }
 
-    private boolean follows(int port) {
-        return status("Master_Port").equals(Optional.of("" + port));
+    private boolean replicatesFrom(int port) {
+        return replicaStatus("Master_Port").equals(Optional.of("" + port));
     }
 
-    /** Lets a frozen or slow one go on at full speed, starts a dead one again. */
+    /** Restores a frozen or slowed server to full speed, or restarts a dead server. */
     synchronized void revive() {
         if (isAlive()) {
             thaw();
@@ -107,21 +107,21 @@ public final class LabServer extends DatabaseServer {
     }
 
     /**
-     * Gets its changes from this port from now on, beginning with the first that it has not applied. An applier that is stopped
-     * stays so.
+     * Replicates from the server on this port, starting at the first transaction not yet applied. A stopped SQL thread
+     * stays stopped.
      */
-    void follow(int port) {
-        follow(port, "");
+    void replicateFrom(int port) {
+        replicateFrom(port, "");
     }
 
-    /** From this position on, where it is not empty. */
-    private void follow(int port, String position) {
-        boolean isStalled = status("Slave_SQL_Running").equals(Optional.of("No"));
+    /** Replicates from the server on this port, starting at the given GTID position unless the position is empty. */
+    private void replicateFrom(int port, String position) {
+        boolean isStalled = replicaStatus("Slave_SQL_Running").equals(Optional.of("No"));
         execute("STOP SLAVE");
         if (!position.isEmpty()) {
             execute("SET GLOBAL gtid_slave_pos='" + position + "'");
         }
-        // From 11.4 on a replica insists on TLS where that is not off explicitly.
+        // Since MariaDB 11.4, a replica requires TLS unless TLS is explicitly disabled.
         execute(
                 "CHANGE MASTER TO MASTER_HOST='%s', MASTER_PORT=%d, MASTER_USER='%s', MASTER_PASSWORD='%s',"
                                 .formatted(LOCALHOST, port, cluster.replicator.name(), cluster.replicator.password())
@@ -130,28 +130,28 @@ public final class LabServer extends DatabaseServer {
                 isStalled ? "START SLAVE IO_THREAD" : "START SLAVE");
     }
 
-    /** Takes writes and follows nobody, once it has applied all that it has received. Returns how far it has come. */
-    String lead() {
+    /** Applies the relay log, removes the replication source and enables writes. Returns the server's GTID position. */
+    String promote() {
         execute("STOP SLAVE IO_THREAD");
-        await(status("Gtid_IO_Pos").orElseThrow());
+        awaitGtidPosition(replicaStatus("Gtid_IO_Pos").orElseThrow());
         execute("STOP SLAVE", "RESET SLAVE ALL", "SET GLOBAL read_only=0");
         return queryText("SELECT @@gtid_slave_pos");
     }
 
     /**
-     * Follows the new primary, which was at this position when it became one, if it does not yet. What only this server has after that
-     * is left behind.
+     * Makes this server a read-only replica of the new primary, which was promoted at the given GTID position. Any
+     * later transactions that only this server has are ignored.
      */
     void rejoin(String position) {
         execute("SET GLOBAL read_only=1");
-        int port = cluster.leader().port();
-        if (!follows(port)) {
-            boolean hasMore = sequence(queryText("SELECT @@gtid_binlog_pos")) > sequence(position);
-            follow(port, hasMore || status("Master_Port").isEmpty() ? position : "");
+        int port = cluster.currentPrimary().port();
+        if (!replicatesFrom(port)) {
+            boolean hasMore = gtidSequenceNumber(queryText("SELECT @@gtid_binlog_pos")) > gtidSequenceNumber(position);
+            replicateFrom(port, hasMore || replicaStatus("Master_Port").isEmpty() ? position : "");
         }
     }
 
-    private static long sequence(String position) {
+    private static long gtidSequenceNumber(String position) {
         return Long.parseLong(position.substring(position.lastIndexOf('-') + 1));
     }
 
@@ -164,31 +164,31 @@ public final class LabServer extends DatabaseServer {
         execute("SET GLOBAL read_binlog_speed_limit=0");
     }
 
-    /** Undoes everything and waits until the replica has what the primary had when this was called. */
+    /** Undoes all faults on this replica, and waits until it has caught up with the primary. */
     void heal() {
         release();
-        int port = cluster.leader().port();
-        if (!follows(port)) {
-            follow(port);
+        int port = cluster.currentPrimary().port();
+        if (!replicatesFrom(port)) {
+            replicateFrom(port);
         }
-        if (!isReplicating() || !status("SQL_Delay").equals(Optional.of("0"))) {
+        if (!isReplicating() || !replicaStatus("SQL_Delay").equals(Optional.of("0"))) {
             delay(Duration.ZERO);
         }
         awaitCaughtUp();
     }
 
     void awaitCaughtUp() {
-        await(cluster.leader().queryText("SELECT @@gtid_binlog_pos"));
+        awaitGtidPosition(cluster.currentPrimary().queryText("SELECT @@gtid_binlog_pos"));
         Eventually.eventually(
                 "replication of " + this,
                 Duration.ofSeconds(CATCH_UP_SECONDS),
                 () -> isReplicating() && secondsBehindPrimary().isPresent());
     }
 
-    private void await(String position) {
+    private void awaitGtidPosition(String position) {
         if (queryLong("SELECT MASTER_GTID_WAIT('" + position + "', " + CATCH_UP_SECONDS + ")") != 0) {
             throw new LabException(this + " has not caught up within " + CATCH_UP_SECONDS + " s: "
-                    + status("Last_IO_Error") + status("Last_SQL_Error") + "\n" + log());
+                    + replicaStatus("Last_IO_Error") + replicaStatus("Last_SQL_Error") + "\n" + log());
         }
     }
 }

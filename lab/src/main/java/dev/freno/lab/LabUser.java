@@ -4,29 +4,30 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * An account on the lab's servers. Immutable.
+ * A database account on the test servers. Immutable.
  *
- * @param name login name
- * @param password random, made for one cluster, never printed by {@link #toString()}
+ * @param name the login name
+ * @param password a random password for one cluster, which {@link #toString()} never prints
  */
 public record LabUser(String name, String password) {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     static {
-        // The driver logs each statement, passwords included, at DEBUG. It reads this when its first class is loaded.
+        // The MariaDB driver logs each statement at DEBUG, including passwords. It reads this property when its first
+        // class is loaded.
         if (System.getProperty("mariadb.logging.disable") == null) {
             System.setProperty("mariadb.logging.disable", "true");
         }
     }
 
-    /** One with a new password. */
+    /** Creates an account with the given name and a random password. */
     static LabUser named(String name) {
         byte[] bytes = new byte[18];
         RANDOM.nextBytes(bytes);
         return new LabUser(name, Base64.getUrlEncoder().encodeToString(bytes));
     }
 
-    /** A statement that makes it, from wherever it logs in. */
+    /** Returns the CREATE USER statement for this account, which allows logins from any host. */
     String creation() {
         return "create user '%s'@'%%' identified by '%s';%n".formatted(name, password);
     }

@@ -10,19 +10,19 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 
-/** A real memcached of this machine. What it held is lost when it ends. */
+/** A real memcached process on this machine, for tests. Its entries are lost when the process ends. */
 public final class Memcached extends ServerProcess implements AutoCloseable {
     private static final String NAME = "memcached";
 
     private final LabDirectory directory = new LabDirectory();
 
-    /** Starts one; it is ready when this returns. */
+    /** Starts memcached on a free port, and waits until it accepts connections. */
     public Memcached() {
         super(NAME, 0);
         start();
     }
 
-    /** Whether the program is installed here; the log says so where it is not. */
+    /** Returns whether memcached is installed on this machine, and logs a warning if not. */
     public static boolean isInstalled() {
         return Program.isInstalled(NAME);
     }
@@ -48,9 +48,9 @@ public final class Memcached extends ServerProcess implements AutoCloseable {
     }
 
     /**
-     * What the key holds, asked for as any client does, over a connection of its own.
+     * Reads the value of a key from memcached over a new connection, or returns empty if the key is not set.
      *
-     * @throws LabException if there is no answer
+     * @throws LabException if memcached does not return a valid response
      */
     public Optional<String> get(String key) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {

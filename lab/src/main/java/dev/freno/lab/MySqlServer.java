@@ -27,7 +27,7 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
         command = command(system, data);
         try {
             LabDirectory.copy(initializedData(system), data);
-            // The server runs this file at each start.
+            // mysqld runs this init file at every start, so the statements must be idempotent.
             String creations = root.creation() + replicator.creation() + probe.creation();
             Files.writeString(
                     accounts,
@@ -52,13 +52,13 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server. This takes a second or two, and longer the first time for each build of MySQL.
+     * Starts a MySQL server. This takes a second or two, and longer the first time for each build of MySQL.
      *
-     * @param root where MySQL is: an unpacked archive of it, or a whole system that it is installed in, such as a
-     *     debootstrap, whose own libraries are then used; {@code /} for this one
-     * @param id its {@code server_id}
-     * @param options further options of {@code mysqld}
-     * @throws LabException if there is no MySQL or it does not start; the message has its log
+     * @param root the location of MySQL: an unpacked archive, {@code /} for this system, or the root of another system
+     *     such as a debootstrap, whose own libraries are then used
+     * @param id the {@code server_id}
+     * @param options additional options of {@code mysqld}
+     * @throws LabException if MySQL is not found or fails to start, with the server's log in the message
      */
     public static MySqlServer start(Path root, int id, String... options) {
         MySqlServer server = new MySqlServer(root, id, LabUser.named("root"), options);
@@ -66,7 +66,9 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
         return server;
     }
 
-    /** An empty data directory from the user's cache, because {@code --initialize} takes several seconds of CPU. */
+    /**
+     * Returns an empty data directory from the user's cache, because {@code mysqld --initialize} takes seconds of CPU.
+     */
     private Path initializedData(Path system) throws IOException {
         Path daemon = daemon(system);
         int build = Objects.hash(Files.size(daemon), Files.getLastModifiedTime(daemon));
@@ -121,12 +123,12 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
         return MariaDb.url(address(), connectLimit);
     }
 
-    /** The account for replicas. */
+    /** Returns the account that replicas use to connect to this server. */
     public LabUser replicator() {
         return replicator;
     }
 
-    /** The account for freno, which has no privileges until a test grants some. */
+    /** Returns the database account for freno, which has no privileges until a test grants some. */
     public LabUser probeUser() {
         return probe;
     }

@@ -17,7 +17,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
 
     private static final String ARCHIVE = "postgres-linux-x86_64.txz";
 
-    /** Quick rather than safe from a loss of power. What a cluster's own settings say comes later in the file, and wins. */
+    /** The default postgresql.conf, tuned for speed over durability. A cluster's own settings are appended and win. */
     private static final String SETTINGS = """
             listen_addresses = '%s'
             unix_socket_directories = ''
@@ -37,15 +37,15 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
     }
 
     /**
-     * Starts it; takes some seconds.
+     * Starts a PostgreSQL cluster, which takes a few seconds.
      *
-     * @throws LabException if PostgreSQL is not found or does not run here; the message has the server's log
+     * @throws LabException if PostgreSQL is not found or fails to start, with the server's log in the message
      */
     public static PostgresCluster start(LabConfig config) {
         PostgresFiles files = new PostgresFiles();
         PostgresCluster cluster = new PostgresCluster(files, config.tls());
-        cluster.begin(() -> {
-            Path bin = binaries(config.version(), files);
+        cluster.startOrClose(() -> {
+            Path bin = findBinaries(config.version(), files);
             for (int id = 0; id <= config.replicas(); id++) {
                 String name = id == 0 ? "primary" : "standby" + (id - 1);
                 cluster.servers.add(new PostgresServer(name, bin, files, cluster.rootUser()));
@@ -57,10 +57,10 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
     }
 
     /**
-     * The folder with {@code initdb} and {@code postgres}. Looks for installed ones where Debian has them and in the directory {@code -Dpostgresql.home}, each with a
-     * folder for each major version, and else takes the newest, which the build has on its class path.
+     * Finds the directory with {@code initdb} and {@code postgres}. Searches the per-version directories under
+     * /usr/lib/postgresql and {@code -Dpostgresql.home}, and otherwise unpacks the newest version from the class path.
      */
-    private static Path binaries(int version, PostgresFiles files) {
+    private static Path findBinaries(int version, PostgresFiles files) {
         return IntStream.iterate(NEWEST, major -> major >= 13, major -> major - 1)
                 .filter(major -> version == 0 || version == major)
                 .boxed()
@@ -71,7 +71,10 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
                 .orElseGet(() -> unpack(version, files));
     }
 
-    /** Takes a second. A cache would have to be open to the account that the servers run as. */
+    /**
+     * Unpacks PostgreSQL, which takes a second. Not cached, because the servers may run as a user who cannot read this
+     * user's cache.
+     */
     private static Path unpack(int version, PostgresFiles files) {
         URL newest = version == 0 || version == NEWEST
                 ? PostgresCluster.class.getClassLoader().getResource(ARCHIVE)
@@ -93,7 +96,9 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
         }
     }
 
-    /** Makes one data directory, and copies of it for the standbys, which is quicker than a backup of a running server. */
+    /**
+     * Runs initdb for the primary and copies the data directory for each standby, which is faster than a base backup.
+     */
     private void initialise(Path bin, PostgresFiles files, LabConfig config) {
         Path data = primary().data();
         Path password = directory().resolve("password");
@@ -117,7 +122,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
         }
         certificates().ifPresent(made -> {
             settings.put("ssl", "on");
-            // The server takes a key only from a file that is its own.
+            // PostgreSQL only accepts a private key file that the server's own user owns.
             files.run("install", "-m", "600", "" + made.serverCertificate(), data + "/server.crt");
             files.run("install", "-m", "600", "" + made.serverKey(), data + "/server.key");
         });
@@ -140,7 +145,7 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
         replicas().forEach(standby -> awaitCaughtUp(standby, primary()));
     }
 
-    /** Waits until a standby has applied all that the other server has written by now. */
+    /** Waits until the standby has replayed all WAL that the other server had flushed at the time of the call. */
     public void awaitCaughtUp(PostgresServer standby, PostgresServer other) {
         String position = other.queryText("SELECT pg_current_wal_flush_lsn()");
         Eventually.eventually(
@@ -150,8 +155,8 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
     }
 
     /**
-     * Has the primary remove what it needs no more of its log: up to the limit for slots. It does not ask whether a standby still reads
-     * that, and such a standby would never catch up. So this waits for all of them.
+     * Runs CHECKPOINT, so that the primary removes old WAL, including WAL beyond {@code max_slot_wal_keep_size}. Waits
+     * for all standbys first, because a standby whose WAL was removed could never catch up.
      */
     public void checkpoint() {
         awaitCaughtUp();
@@ -162,7 +167,10 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
         return replica(index);
     }
 
-    /** A standby takes the writes, and the other standbys follow it. The old primary is left as it is: see {@link PostgresServer#follow}. */
+    /**
+     * Promotes a standby, and points the other standbys at the new primary. The old primary is left unchanged; use
+     * {@link PostgresServer#follow} to demote it.
+     */
     public void promote(int index) {
         PostgresServer next = standby(index);
         next.execute("SELECT pg_promote()");

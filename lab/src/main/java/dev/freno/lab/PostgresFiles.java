@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The directory of a PostgreSQL cluster, and the account that its programs run as. PostgreSQL refuses root, so that they run as
- * {@code nobody} where this JVM is root's.
+ * The directory of a PostgreSQL cluster, and the OS user that runs its programs. PostgreSQL refuses to run as root, so
+ * the programs run as {@code nobody} if this JVM runs as root.
  */
 final class PostgresFiles extends LabDirectory {
     private static final int NOBODY = 65534;
@@ -31,7 +31,7 @@ final class PostgresFiles extends LabDirectory {
         return Program.start(Program.line(asOrdinaryUser, command), log);
     }
 
-    /** Waits until it has ended. */
+    /** Runs a command as the cluster's OS user, and waits until the command has finished. */
     void run(String... command) {
         Program.run(Program.line(asOrdinaryUser, command), Program.NOTHING, path().resolve("install.log"));
     }

@@ -11,9 +11,9 @@ import org.postgresql.PGConnection;
 import org.postgresql.replication.PGReplicationStream;
 
 /**
- * Reads the changes of a logical replication slot and confirms them, as tools for change data capture do. Thread-safe.
+ * Consumes and acknowledges the changes of a logical replication slot, like a change data capture tool. Thread-safe.
  *
- * <p>{@link #close()} has it go away; its slot stays. A slot that nobody reads is made by {@link #slot} alone.
+ * <p>{@link #close()} disconnects the reader but keeps its slot. Use {@link #slot} to create a slot without a reader.
  */
 public final class PostgresReader implements AutoCloseable {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -39,12 +39,12 @@ public final class PostgresReader implements AutoCloseable {
         thread = Thread.ofPlatform().daemon().name("reader-of-" + slot).start(this::read);
     }
 
-    /** Makes a slot, from which changes are read as text. */
+    /** Creates a logical replication slot with the {@code test_decoding} plugin, which outputs changes as text. */
     public static void slot(PostgresServer server, String name) {
         server.execute("SELECT pg_create_logical_replication_slot('" + name + "', 'test_decoding')");
     }
 
-    /** Makes a slot, from which only changes of some tables are read, by a publication that is there. */
+    /** Creates a {@code pgoutput} slot, and starts reading the changes of the tables in an existing publication. */
     public static PostgresReader startPublished(PostgresServer server, LabUser user, String slot, String publication) {
         server.execute("SELECT pg_create_logical_replication_slot('" + slot + "', 'pgoutput')");
         Properties options = new Properties();
@@ -53,7 +53,7 @@ public final class PostgresReader implements AutoCloseable {
         return start(server, user, slot, options);
     }
 
-    /** Begins to read a slot that is there, at full speed. */
+    /** Starts reading an existing logical replication slot at full speed. */
     public static PostgresReader start(PostgresServer server, LabUser user, String slot) {
         return start(server, user, slot, new Properties());
     }
@@ -66,12 +66,12 @@ public final class PostgresReader implements AutoCloseable {
         }
     }
 
-    /** How many lines it has read: one for each changed row, and two for each transaction. */
+    /** Returns the number of messages read from the slot: one for each changed row, and two for each transaction. */
     public long changes() {
         return changes.get();
     }
 
-    /** Reads no more than so many lines a second from now on; with 0 it stands still, and stays connected. */
+    /** Limits the reader to this many messages per second. With 0, the reader stalls but stays connected. */
     public void limit(long perSecond) {
         changesPerSecond = perSecond;
         LockSupport.unpark(thread);
@@ -93,7 +93,7 @@ public final class PostgresReader implements AutoCloseable {
                 }
             }
         } catch (SQLException e) {
-            // the connection has ended
+            // The replication connection was closed, which ends the reader thread.
         }
     }
 
@@ -105,7 +105,7 @@ public final class PostgresReader implements AutoCloseable {
             thread.join();
             connection.close();
         } catch (SQLException e) {
-            // it has ended already
+            // The replication connection is already closed.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -8,7 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 
-/** One server of a {@link PostgresCluster}. */
+/** The primary or a standby of a {@link PostgresCluster}. */
 public final class PostgresServer extends DatabaseServer {
     private final Path bin;
     private final Path data;
@@ -30,38 +30,41 @@ public final class PostgresServer extends DatabaseServer {
                 Path.of(data + ".log"));
     }
 
-    /** The database {@code postgres}, without TLS where nothing else is said. */
+    /** Returns the JDBC URL of the database {@code postgres}, with TLS disabled unless later options enable it. */
     @Override
     String url(Duration connectLimit) {
         return "jdbc:postgresql://%s/postgres?sslmode=disable&socketTimeout=120&connectTimeout=%d"
                 .formatted(address(), connectLimit.toSeconds());
     }
 
-    /** Changes a setting that needs no restart, such as {@code archive_command}, in the running server and for later starts. */
+    /** Changes a reloadable setting, such as {@code archive_command}, with ALTER SYSTEM, and waits for the reload. */
     public void set(String setting, String value) {
         String before = queryText("SELECT clock_timestamp()");
         execute("ALTER SYSTEM SET " + setting + " = '" + value.replace("'", "''") + "'", "SELECT pg_reload_conf()");
-        // A session that begins after that finds it done, and all processes told.
+        // Once pg_conf_load_time() has advanced, the postmaster has reloaded and signaled its processes.
         Eventually.eventually(
                 "that " + this + " reads its settings",
                 () -> queryText("SELECT pg_conf_load_time() > '" + before + "'").equals("t"));
     }
 
-    /** It writes no more by itself, every 15 seconds, where in its log a reader could begin, until {@link #thaw}. */
+    /**
+     * Freezes PostgreSQL's background writer until {@link #thaw}. That process otherwise writes a running-transactions
+     * record to the WAL every 15 seconds, which marks a point where logical decoding can restart.
+     */
     public void stopNotes() {
         Program.signal(
                 "STOP",
                 List.of(queryLong("SELECT pid FROM pg_stat_activity WHERE backend_type = 'background writer'")));
     }
 
-    /** An orderly, "fast" shutdown: sessions are ended, and standbys get all there is. */
+    /** Performs a PostgreSQL "fast" shutdown, which ends all sessions and sends the remaining WAL to the standbys. */
     public void stop() {
         thaw();
         end("INT");
         awaitEnd();
     }
 
-    /** A standby goes on to receive, and applies nothing. */
+    /** Pauses WAL replay on this standby, which continues to receive WAL. */
     public void pauseReplay() {
         execute("SELECT pg_wal_replay_pause()");
     }
@@ -71,9 +74,9 @@ public final class PostgresServer extends DatabaseServer {
     }
 
     /**
-     * A standby applies changes only for this share of the time, until {@link #thaw}. It answers as fast as before.
+     * Slows WAL replay on this standby until {@link #thaw}. The standby still responds to queries at full speed.
      *
-     * @param share more than 0 and less than 1
+     * @param share the fraction of time that replay runs, between 0 and 1 exclusive
      */
     public void slowReplay(double share) {
         thaw();
@@ -81,8 +84,8 @@ public final class PostgresServer extends DatabaseServer {
     }
 
     /**
-     * Has it follow the server on this port of 127.0.0.1: the primary, another standby, or a {@link FaultProxy} before one of them. A
-     * primary is stopped and becomes a standby; it must not have written what the other one does not know.
+     * Makes this server replicate from a port of 127.0.0.1, which may be the primary, another standby or a
+     * {@link FaultProxy}. A primary is restarted as a standby, and must not have WAL that the new source lacks.
      */
     public synchronized void follow(int otherPort) {
         String setting = "host=%s port=%d user=%s password=%s application_name=%s"
@@ -99,7 +102,7 @@ public final class PostgresServer extends DatabaseServer {
         start();
     }
 
-    /** Appends to a file of the data directory. */
+    /** Appends text to a file in the server's data directory, and creates the file if necessary. */
     void write(String file, String text) {
         try {
             Files.writeString(data.resolve(file), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);

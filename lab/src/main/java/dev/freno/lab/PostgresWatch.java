@@ -11,8 +11,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Looks at the servers themselves, not at what freno says of them. A standby that has applied a position of the primary's log is behind by no
- * more than the age of that position. For one thread.
+ * Measures standby lag and slot retention directly on the PostgreSQL servers, independently of freno. A standby's lag
+ * is taken as the age of the newest sampled primary LSN that the standby has replayed. Not thread-safe.
  */
 public final class PostgresWatch implements AutoCloseable {
     private static final String PRIMARY = """
@@ -30,13 +30,13 @@ public final class PostgresWatch implements AutoCloseable {
     private record Sample(long position, long nanos) {}
 
     /**
-     * How things are.
+     * One measurement of a PostgreSQL cluster.
      *
-     * @param written bytes in the primary's log since it exists
-     * @param lags of the standbys
-     * @param kept bytes of the log that the primary keeps for the reader of changes
-     * @param room how many more it would keep; 0 if there is no limit, and less if it is passed
-     * @param lost whether the primary has thrown away what the reader has not read
+     * @param written the total number of WAL bytes that the primary has written
+     * @param lags the replication lag of each standby
+     * @param kept the WAL bytes that the primary retains for the logical replication slot
+     * @param room the slot's {@code safe_wal_size}: 0 if there is no limit, and negative if the limit is exceeded
+     * @param lost whether the primary has removed WAL that the slot still needs
      */
     public record State(long written, List<Duration> lags, long kept, long room, boolean lost) {}
 
@@ -47,13 +47,13 @@ public final class PostgresWatch implements AutoCloseable {
         }
     }
 
-    /** Asks all of them. */
+    /** Queries the primary and all standbys, and returns the cluster's current state. */
     public State now() throws SQLException {
-        long asked = System.nanoTime();
+        long queriedNanos = System.nanoTime();
         try (Statement statement = primary.createStatement();
                 ResultSet row = statement.executeQuery(PRIMARY)) {
             row.next();
-            samples.addLast(new Sample(row.getLong(1), asked));
+            samples.addLast(new Sample(row.getLong(1), queriedNanos));
             List<Duration> lags = new ArrayList<>();
             for (Connection standby : standbys) {
                 lags.add(lag(standby));

@@ -16,17 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A program of this machine, at work. It cannot outlive this JVM, not even when that is killed.
+ * A running child process that cannot outlive this JVM, even if the JVM is killed.
  *
- * <p>A shell holds the reading end of a pipe whose writing end only this JVM has. It forks a watcher that waits for the
- * end of that pipe, and then becomes the command itself, so that the {@link Process} is the command: its pid, its exit
- * code. When the JVM is gone the kernel closes the pipe, and the watcher kills the command, stopped or not. A session of
- * its own keeps the signals of a terminal away from both.
+ * <p>A shell holds the read end of a pipe whose write end only this JVM has. The shell forks a watcher that waits for
+ * the pipe to close, and then execs the command, so the {@link Process} has the command's pid and exit code. When the
+ * JVM ends, the kernel closes the pipe, and the watcher kills the command, even a stopped one. Both run in a separate
+ * session, so terminal signals do not reach them.
  *
- * <p>Thread-safe; {@link #stop} and {@link #close} block until it has ended.
+ * <p>Thread-safe. {@link #stop} and {@link #close} block until the process has ended.
  */
 public final class Program implements AutoCloseable {
-    /** An input without anything, and a place for what nobody reads. */
+    /** The null device, used as an empty input or to discard the output of a process. */
     static final Path NOTHING = Path.of("/dev/null");
 
     private static final Logger LOG = LoggerFactory.getLogger(Program.class);
@@ -35,8 +35,9 @@ public final class Program implements AutoCloseable {
     private static final List<String> SYSTEM_DIRECTORIES = List.of("/usr/local/sbin", "/usr/sbin", "/sbin");
 
     /**
-     * The watcher's parent is the command for as long as it lives: a pid that was taken over by another is spared. The command's children
-     * may have been stopped, and then would not see that it has gone.
+     * The shell script that forks the watcher and execs the command. The watcher only kills the command while the
+     * command is still its parent, so a reused pid is safe. It also kills the command's children, which may be stopped
+     * and would not notice that their parent has died.
      */
     private static final String WATCH_AND_EXEC = """
         exec 3<&0 <"$1"
@@ -65,7 +66,7 @@ public final class Program implements AutoCloseable {
         this.process = shell(WATCH_AND_EXEC, line(List.of(input.toString()), command), Redirect.appendTo(log.toFile()));
     }
 
-    /** A command line, with more words behind it. */
+    /** Returns a command line with additional arguments appended. */
     public static List<String> line(List<String> command, String... more) {
         return line(command, List.of(more));
     }
@@ -74,12 +75,12 @@ public final class Program implements AutoCloseable {
         return Stream.concat(command.stream(), more.stream()).toList();
     }
 
-    /** Starts a command, its output and errors are appended to the log; it may not be ready yet. */
+    /** Starts a command, appending its stdout and stderr to the log file. Does not wait until the program is ready. */
     public static Program start(List<String> command, Path log) {
         return new Program(command, NOTHING, log);
     }
 
-    /** Runs a command with this input to its end, which must come within five minutes and with success. */
+    /** Runs a command with the given input file, and throws unless the command succeeds within five minutes. */
     static void run(List<String> command, Path input, Path log) {
         try (Program program = new Program(command, input, log)) {
             if (!program.awaitEnd(Duration.ofMinutes(5))) {
@@ -88,7 +89,7 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** A shell script in a session of its own; its input is open until somebody closes it, or this JVM is gone. */
+    /** Starts a shell script in a new session. The script's stdin stays open until it is closed or this JVM ends. */
     static Process shell(String script, List<String> arguments, Redirect output) {
         List<String> command = line(List.of("/bin/sh", "-c", script, "freno-lab"), arguments);
         boolean hasSessions = Files.isExecutable(Path.of("/usr/bin/setsid"));
@@ -102,7 +103,7 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** The program of this name, if it is installed: on the PATH or where systems keep their servers. */
+    /** Searches for an executable on the PATH and in the sbin directories. */
     public static Optional<Path> find(String name) {
         String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
         return Stream.concat(Stream.of(path.split(":")), SYSTEM_DIRECTORIES.stream())
@@ -112,12 +113,12 @@ public final class Program implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Whether it is; where it is not, the log tells what that means and how to get it. */
+    /** Returns whether a program is installed, and otherwise logs a warning with the command to install it. */
     public static boolean isInstalled(String name) {
         return isInstalled(name, name);
     }
 
-    /** The same of a program that comes in a package of another name. */
+    /** Returns whether a program is installed, and otherwise logs a warning that names its Debian package. */
     public static boolean isInstalled(String name, String debianPackage) {
         boolean installed = find(name).isPresent();
         if (!installed) {
@@ -137,7 +138,7 @@ public final class Program implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** The end of what it has written, at most 64 KiB. */
+    /** Returns the last 64 KiB of the program's output. */
     public String log() {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
             long start = Math.max(logStart, file.length() - LOG_BYTES);
@@ -150,7 +151,7 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** Waits until it has ended by itself, and says whether it did so in time and with success. */
+    /** Waits for the program to exit, and returns whether it exited with status 0 within the time limit. */
     public boolean awaitEnd(Duration limit) {
         return hasEnded(process, limit) && process.exitValue() == 0;
     }
@@ -164,7 +165,7 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** Sends a signal, for example {@code STOP}, {@code CONT} or {@code USR2}; one that is dead does not get it. */
+    /** Sends a signal such as {@code STOP}, {@code CONT} or {@code USR2} to the process. Failures are ignored. */
     public void signal(String name) {
         signal(name, List.of(pid()));
     }
@@ -175,7 +176,7 @@ public final class Program implements AutoCloseable {
         var _ = hasEnded(shell("kill -s \"$@\"", arguments, Redirect.DISCARD), Eventually.LIMIT);
     }
 
-    /** Ends it at once, as a crash does. */
+    /** Kills the process with SIGKILL, as in a crash, and waits until the process has ended. */
     public void kill() {
         if (!hasEnded(process.destroyForcibly(), Eventually.LIMIT)
                 && !Thread.currentThread().isInterrupted()) {
@@ -183,7 +184,7 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** Ends it politely; one that does not hear is killed. */
+    /** Stops the process with SIGTERM, and kills it if it has not exited after ten seconds. */
     public void stop() {
         process.toHandle().destroy();
         if (!hasEnded(process, STOP_LIMIT)) {

@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * One connection through a {@link FaultProxy}: two sockets and a stream each way. It lives until both streams have ended, one
- * has broken, or it is closed. Thread-safe.
+ * One connection through a {@link FaultProxy}, with two sockets and a byte stream in each direction. The connection
+ * lasts until both streams have ended, one stream fails, or it is closed. Thread-safe.
  *
- * <p>For each stream a thread notes when bytes came, another one lets them out when the flow lets them, and between them is a queue of
- * bounded length: a delay does not slow down what follows.
+ * <p>In each direction, one thread timestamps incoming bytes into a bounded queue, and another thread forwards them
+ * when the {@link Flow} allows. A delay therefore adds latency without slowing down the bytes that follow.
  */
 final class ProxiedConnection {
     private static final int CHUNK = 16 * 1024;
@@ -33,11 +33,11 @@ final class ProxiedConnection {
     private final AtomicInteger openStreams = new AtomicInteger(2);
     private volatile boolean gap;
 
-    /** Bytes and when they came; no bytes are the end of the stream. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Chunk(byte[] bytes, long cameNanos) {}
+    /** Received bytes with their arrival time. An empty array marks the end of the stream. */
+    @SuppressWarnings("ArrayRecordComponent") // chunks are never compared
+    private record Chunk(byte[] bytes, long arrivedNanos) {}
 
-    private interface Work {
+    private interface IoTask {
         void run() throws IOException, InterruptedException;
     }
 
@@ -46,21 +46,21 @@ final class ProxiedConnection {
         this.whenClosed = whenClosed;
     }
 
-    /** Connects to the target when the way there is free, and carries bytes from then on. Returns at once. */
+    /** In the background, connects to the target once the flow allows, and forwards bytes in both directions. */
     void start(InetSocketAddress target, Flow forth, Flow back) {
-        run(() -> {
+        runInBackground(() -> {
             forth.awaitPassage(System.nanoTime());
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
             server.connect(target, CONNECT_LIMIT_MILLIS);
-            carry(client, server, forth);
-            carry(server, client, back);
+            forward(client, server, forth);
+            forward(server, client, back);
         });
     }
 
-    private void carry(Socket from, Socket to, Flow flow) {
+    private void forward(Socket from, Socket to, Flow flow) {
         BlockingQueue<Chunk> queue = new ArrayBlockingQueue<>(CHUNKS);
-        run(() -> {
+        runInBackground(() -> {
             InputStream in = from.getInputStream();
             byte[] buffer = new byte[CHUNK];
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
@@ -72,10 +72,10 @@ final class ProxiedConnection {
             }
             queue.put(new Chunk(new byte[0], System.nanoTime()));
         });
-        run(() -> {
+        runInBackground(() -> {
             OutputStream out = to.getOutputStream();
             for (Chunk chunk = queue.take(); chunk.bytes.length > 0; chunk = queue.take()) {
-                flow.awaitPassage(chunk.cameNanos);
+                flow.awaitPassage(chunk.arrivedNanos);
                 flow.awaitTransport(chunk.bytes.length);
                 out.write(chunk.bytes);
             }
@@ -87,18 +87,18 @@ final class ProxiedConnection {
         });
     }
 
-    /** Whether bytes of it were dropped. */
+    /** Returns whether the proxy has dropped any bytes of this connection. */
     boolean hasGap() {
         return gap;
     }
 
-    /** Ends it with an RST to both sides. */
+    /** Closes the connection with a TCP RST to both the client and the server. */
     void reset() {
         try {
             client.setSoLinger(true, 0);
             server.setSoLinger(true, 0);
         } catch (IOException e) {
-            // gone already
+            // The socket is already closed.
         }
         close();
     }
@@ -108,22 +108,22 @@ final class ProxiedConnection {
                 server) {
             threads.shutdownNow();
         } catch (IOException e) {
-            // it is gone either way
+            // The socket is unusable even if closing it failed.
         }
         whenClosed.accept(this);
     }
 
-    private void run(Work work) {
+    private void runInBackground(IoTask task) {
         try {
             threads.execute(() -> {
                 try {
-                    work.run();
+                    task.run();
                 } catch (IOException | InterruptedException e) {
-                    close(); // one side has gone, or it was closed
+                    close(); // one peer has disconnected, or the proxy closed the connection
                 }
             });
         } catch (RejectedExecutionException e) {
-            // it was closed
+            // The connection is already closed.
         }
     }
 }

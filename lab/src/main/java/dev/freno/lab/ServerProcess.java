@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server of this machine on a port of 127.0.0.1, which it keeps through all its deaths and restarts. It cannot outlive this JVM. Its switches
- * return when what they do is done, where nothing else is said. Thread-safe.
+ * A server process on this machine, which keeps its port on 127.0.0.1 across kills and restarts, and cannot outlive
+ * this JVM. Methods return when their effect is complete, unless documented otherwise. Thread-safe.
  */
 public abstract class ServerProcess {
     static final String LOCALHOST = "127.0.0.1";
@@ -17,7 +17,7 @@ public abstract class ServerProcess {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
     private static final int START_ATTEMPTS = 10;
 
-    /** Stops a process for a part of every tenth of a second. */
+    /** The shell script that slows a process down, by stopping it for a part of every 100 ms. */
     private static final String STOP_AND_GO = """
         while kill -s STOP "$1"; do
           sleep "$2"
@@ -33,19 +33,19 @@ public abstract class ServerProcess {
     private volatile boolean frozen;
     private @Nullable Program slowdown;
 
-    /** @param port 0 for one that turns out to be free at the first start */
+    /** @param port the port to listen on, or 0 to choose a free port at the first start */
     protected ServerProcess(String name, int port) {
         this.name = name;
         this.port = port;
     }
 
-    /** Starts its program, which is to listen on this port. */
+    /** Launches the server's program, configured to listen on the given port. */
     protected abstract Program launch(int listenPort);
 
-    /** Whether it does what it is there for. */
+    /** Returns whether the server is ready to handle requests. */
     protected abstract boolean answers();
 
-    /** What it is called among its like, as it was at the beginning. */
+    /** Returns the server's initial name, such as "primary" or "replica 0", which does not change in a failover. */
     public final String name() {
         return name;
     }
@@ -58,23 +58,23 @@ public abstract class ServerProcess {
         return port;
     }
 
-    /** Host and port with a colon between them. */
+    /** Returns the server's address as host:port. */
     public final String address() {
         return host() + ":" + port;
     }
 
-    /** The process id of its present or last process. */
+    /** Returns the pid of the server's current process, or of its last process if the server is down. */
     public final long pid() {
         return program().pid();
     }
 
-    /** Whether the process exists; a frozen one does. */
+    /** Returns whether the server's process exists, which includes a frozen process. */
     public final boolean isAlive() {
         Program present = program;
         return present != null && present.isAlive();
     }
 
-    /** Whether it was started, and neither killed nor told to end since. */
+    /** Returns whether the server should be running: it was started, and has not been killed or stopped since. */
     public final boolean isWanted() {
         return wanted;
     }
@@ -83,7 +83,7 @@ public abstract class ServerProcess {
         return frozen;
     }
 
-    /** The end of its log since it was started last, at most 64 KiB, for failure messages. */
+    /** Returns the last 64 KiB of the server's log since its latest start, for failure messages. */
     public final String log() {
         return program().log();
     }
@@ -92,7 +92,7 @@ public abstract class ServerProcess {
         return Objects.requireNonNull(program, "not started");
     }
 
-    /** Starts it, if it does not run; it does not answer yet when this returns. */
+    /** Launches the server if it is not running, without waiting until it is ready. */
     public final synchronized void begin() {
         wanted = true;
         if (!isAlive()) {
@@ -101,7 +101,7 @@ public abstract class ServerProcess {
         }
     }
 
-    /** Starts it, and waits until it answers. */
+    /** Starts the server, and waits until it is ready to handle requests. */
     public final synchronized void start() {
         boolean isFirst = port == 0;
         for (int attempt = 1; ; attempt++) {
@@ -117,13 +117,13 @@ public abstract class ServerProcess {
         }
     }
 
-    /** Asks it to end, by a signal such as {@code TERM}, and does not wait for that. */
+    /** Sends the server a shutdown signal such as {@code TERM}, without waiting for it to exit. */
     public final synchronized void end(String signal) {
         wanted = false;
         program().signal(signal);
     }
 
-    /** After {@link #end}: waits for it; one that does not come to its end is killed, which is an error. */
+    /** Waits for the server to exit after {@link #end}. If the server does not exit, kills it and throws. */
     public final void awaitEnd() {
         try {
             Eventually.eventually("the end of " + this, () -> !isAlive());
@@ -133,7 +133,7 @@ public abstract class ServerProcess {
         }
     }
 
-    /** SIGKILL: connections are reset, new ones refused. Does no harm to one that is dead, or was never started. */
+    /** Kills the server with SIGKILL, which resets its connections. Harmless if the server is not running. */
     public final synchronized void kill() {
         wanted = false;
         endSlowdown();
@@ -143,24 +143,27 @@ public abstract class ServerProcess {
         }
     }
 
-    /** SIGSTOP: connections stay open, new ones are accepted by the kernel, and nothing is ever answered. */
+    /** Freezes the server with SIGSTOP. The kernel keeps and accepts connections, but the server never responds. */
     public final synchronized void freeze() {
         endSlowdown();
         frozen = true;
-        program().signal("STOP"); // first the one that starts others
+        program().signal("STOP"); // stop the parent first, so that it cannot fork new children
         signal("STOP");
     }
 
-    /** Lets it go on at full speed. Does no harm to one that does, or is dead. */
+    /** Restores a frozen or slowed server to full speed. Harmless if the server is running normally or is dead. */
     public final synchronized void thaw() {
         endSlowdown();
         signal("CONT");
         frozen = false;
     }
 
-    /** To all processes of a PostgreSQL, which are in groups of their own; never to the shell that watches this JVM. */
+    /**
+     * Signals the server and its PostgreSQL child processes, which have their own process groups. The watcher shell
+     * that kills the server when this JVM ends is never signaled.
+     */
     private void signal(String signal) {
-        if (isAlive()) { // or else its id may be another's
+        if (isAlive()) { // the pid of a dead server may have been reused
             Stream<ProcessHandle> others = ProcessHandle.of(pid()).stream()
                     .flatMap(ProcessHandle::children)
                     .filter(child -> child.info().command().orElse("").endsWith("/postgres"));
@@ -171,7 +174,7 @@ public abstract class ServerProcess {
         }
     }
 
-    /** Lets one of its processes run only for this share of the time from now on, more than 0 and less than 1. */
+    /** Lets one of the server's processes run only for the given fraction of time, between 0 and 1 exclusive. */
     final synchronized void slowDown(long pid, double share) {
         thaw();
         String stopped = String.format(Locale.ROOT, "%.4f", 0.1 * (1 - share));
@@ -180,7 +183,7 @@ public abstract class ServerProcess {
                 List.of("/bin/sh", "-c", STOP_AND_GO, "slow", "" + pid, stopped, running), Program.NOTHING);
     }
 
-    /** The process may be left stopped. */
+    /** Kills the slowdown script. The slowed process may be left stopped, so it may need SIGCONT. */
     private void endSlowdown() {
         if (slowdown != null) {
             slowdown.close();

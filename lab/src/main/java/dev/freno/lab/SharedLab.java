@@ -3,17 +3,20 @@ package dev.freno.lab;
 import java.time.Duration;
 
 /**
- * One primary with two replicas for all tests and benchmarks of a JVM, started at the first call and stopped with the
- * JVM. A test that uses its switches calls {@link #reset()} before or after. Thread-safe; tests that switch things must
- * not run at the same time.
+ * One MariaDB primary with two replicas, shared by all tests and benchmarks of a JVM. The cluster starts on first use
+ * and stops with the JVM. A test that injects faults calls {@link #reset()} before or after, and must not run
+ * concurrently with another such test. Thread-safe.
  */
 public final class SharedLab {
-    /** Every write costs work on three servers, for as long as the JVM lives. */
+    /** The heartbeat interval of the shared cluster. It is long because each write costs CPU on three servers. */
     public static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
 
     private SharedLab() {}
 
-    /** Made when it is first asked for; where that fails, each further call tells of the first failure. */
+    /**
+     * Starts the shared cluster on first use. If the start fails, every later use fails with that first error as its
+     * cause.
+     */
     private static final class Holder {
         private static final LabCluster CLUSTER =
                 LabCluster.start(LabConfig.of(2).with("max-connections", "1000"));
@@ -24,12 +27,12 @@ public final class SharedLab {
         }
     }
 
-    /** The cluster. Never close it. */
+    /** Returns the shared MariaDB cluster, which callers must never close. */
     public static LabCluster cluster() {
         return Holder.CLUSTER;
     }
 
-    /** The cluster, healed: every server up, every replica caught up, the heartbeat running. */
+    /** Undoes all faults and returns the shared cluster, with all servers up, caught up, and the heartbeat running. */
     public static synchronized LabCluster reset() {
         LabCluster healed = cluster();
         healed.healAll();

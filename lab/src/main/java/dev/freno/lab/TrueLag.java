@@ -13,40 +13,42 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * How far behind the servers of a lab really are, whatever they say themselves: the {@linkplain Heartbeat heartbeat} is read on each
- * of them, over and over. A server is behind since the first heartbeat was committed that it has not applied. Only the clock of this
- * JVM counts, and a primary that nobody writes to leaves nobody behind.
+ * Measures the actual replication lag of a test cluster, independently of Seconds_Behind_Master, by polling the
+ * {@linkplain Heartbeat heartbeat} on each server. A server lags from the commit of the first heartbeat that it has not
+ * applied. Only this JVM's clock is used, and an idle primary causes no lag.
  *
- * <p>Thread-safe, with a thread for each server, until closed.
+ * <p>Thread-safe. Runs one thread per server until closed.
  */
 public final class TrueLag implements AutoCloseable {
-    /** For how long readings are remembered. */
+    /** The time for which lag readings are retained. */
     private static final long REMEMBERED_NANOS = Duration.ofMinutes(5).toNanos();
 
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Heartbeat heartbeat;
     private final long intervalNanos;
-    /** For each server, by the instant before a reading: since when it was behind then. */
+    /** For each server, maps the start time of each reading to the time since which the server was lagging. */
     private final Map<LabServer, ConcurrentSkipListMap<Long, Long>> readings = new LinkedHashMap<>();
 
     private volatile boolean running = true;
 
-    /** Reads the heartbeat of all servers in this interval. */
+    /** Starts polling the heartbeat on all servers of the cluster, at the given interval. */
     public TrueLag(LabCluster lab, Duration interval) {
         this.heartbeat = lab.heartbeat();
         this.intervalNanos = interval.toNanos();
         lab.servers().forEach(server -> readings.put(server, new ConcurrentSkipListMap<>()));
-        readings.forEach((server, known) ->
-                Thread.ofPlatform().daemon().name("true-lag " + server.name()).start(() -> watch(server, known)));
+        readings.forEach((server, serverReadings) -> Thread.ofPlatform()
+                .daemon()
+                .name("true-lag " + server.name())
+                .start(() -> pollHeartbeat(server, serverReadings)));
     }
 
-    private void watch(LabServer server, ConcurrentSkipListMap<Long, Long> known) {
+    private void pollHeartbeat(LabServer server, ConcurrentSkipListMap<Long, Long> serverReadings) {
         while (running) {
             try (Connection connection = server.connect();
                     PreparedStatement query = connection.prepareStatement(Heartbeat.APPLIED_QUERY)) {
                 while (running) {
-                    read(query, known);
+                    recordReading(query, serverReadings);
                     LockSupport.parkNanos(intervalNanos);
                 }
             } catch (SQLException e) {
@@ -55,74 +57,81 @@ public final class TrueLag implements AutoCloseable {
         }
     }
 
-    private void read(PreparedStatement query, ConcurrentSkipListMap<Long, Long> known) throws SQLException {
+    private void recordReading(PreparedStatement query, ConcurrentSkipListMap<Long, Long> serverReadings)
+            throws SQLException {
         long sentNanos = System.nanoTime();
         try (ResultSet row = query.executeQuery()) {
             if (row.next()) {
-                known.put(sentNanos, heartbeat.missingSinceNanos(row.getLong(1)).orElse(NEVER));
+                serverReadings.put(
+                        sentNanos, heartbeat.missingSinceNanos(row.getLong(1)).orElse(NEVER));
             }
         }
-        known.headMap(sentNanos - REMEMBERED_NANOS).clear();
+        serverReadings.headMap(sentNanos - REMEMBERED_NANOS).clear();
     }
 
-    private ConcurrentSkipListMap<Long, Long> known(LabServer server) {
+    private ConcurrentSkipListMap<Long, Long> readingsOf(LabServer server) {
         return Objects.requireNonNull(readings.get(server), () -> server.name() + " is not watched");
     }
 
-    /** How far behind a server is now, by its last answer. */
+    /** Returns the current replication lag of a server, based on its latest reading. */
     public Duration now(LabServer server) {
-        return between(missingSinceNanos(server), System.nanoTime());
+        return lagBetween(missingSinceNanos(server), System.nanoTime());
     }
 
-    /** Since when it is, by {@link System#nanoTime()}; the largest number if it is not. */
+    /**
+     * Returns the {@link System#nanoTime()} since which the server is lagging, or Long.MAX_VALUE if it is caught up.
+     */
     public long missingSinceNanos(LabServer server) {
-        Map.Entry<Long, Long> last = known(server).lastEntry();
+        Map.Entry<Long, Long> last = readingsOf(server).lastEntry();
         return last == null ? NEVER : last.getValue();
     }
 
     /**
-     * How far behind the worst of some servers surely was at each instant of a time, by {@link System#nanoTime()}: what a server still
-     * lacked after it, it had lacked all the time.
-     *
-     * @see #awaitKnown
+     * Returns a lower bound for the lag of the slowest server throughout a {@link System#nanoTime()} interval. A
+     * heartbeat that a server still lacked after the interval was also missing during the interval. Call
+     * {@link #awaitKnown} first.
      */
     public Duration atLeast(Collection<LabServer> servers, long fromNanos, long untilNanos) {
         Duration worst = Duration.ZERO;
         for (LabServer server : servers) {
-            Map.Entry<Long, Long> after = known(server).ceilingEntry(untilNanos);
-            Duration lag = after == null ? Duration.ZERO : between(after.getValue(), fromNanos);
+            Map.Entry<Long, Long> after = readingsOf(server).ceilingEntry(untilNanos);
+            Duration lag = after == null ? Duration.ZERO : lagBetween(after.getValue(), fromNanos);
             worst = worst.compareTo(lag) >= 0 ? worst : lag;
         }
         return worst;
     }
 
-    /** How far behind the worst of some servers may have been in that time: what it had before it, it has had all the time. */
+    /**
+     * Returns an upper bound for the lag of the slowest server during an interval. A heartbeat that a server had
+     * applied before the interval was also present during the interval.
+     */
     public Duration atMost(Collection<LabServer> servers, long fromNanos, long untilNanos) {
         long sinceNanos = NEVER;
         for (LabServer server : servers) {
-            // The last reading may still have been under way then, but not the one before it.
-            Long last = known(server).lowerKey(fromNanos);
-            Map.Entry<Long, Long> before = last == null ? null : known(server).lowerEntry(last);
+            // The last reading may still have been running when the interval began, so use the reading before it.
+            Long last = readingsOf(server).lowerKey(fromNanos);
+            Map.Entry<Long, Long> before =
+                    last == null ? null : readingsOf(server).lowerEntry(last);
             sinceNanos = Math.min(sinceNanos, before == null ? 0 : Math.min(before.getKey(), before.getValue()));
         }
-        return between(sinceNanos, untilNanos);
+        return lagBetween(sinceNanos, untilNanos);
     }
 
-    /** For how long a server had not been asked again at that instant, because it did not answer. */
+    /** Returns how old the server's latest successful reading was at the given time, which grows while it is down. */
     public Duration silence(LabServer server, long nanos) {
-        Long asked = known(server).lowerKey(nanos);
-        return between(asked == null ? 0 : asked, nanos);
+        Long lastReadingNanos = readingsOf(server).lowerKey(nanos);
+        return lagBetween(lastReadingNanos == null ? 0 : lastReadingNanos, nanos);
     }
 
-    /** Waits until all is known of the time before this call. All servers must be up, or come up. */
+    /** Waits until every server has a reading that began after this call. All servers must be up, or come up. */
     public void awaitKnown() {
         long now = System.nanoTime();
         Eventually.eventually(
                 "readings of all servers",
-                () -> readings.values().stream().allMatch(known -> known.ceilingKey(now) != null));
+                () -> readings.values().stream().allMatch(serverReadings -> serverReadings.ceilingKey(now) != null));
     }
 
-    private static Duration between(long missingSinceNanos, long nanos) {
+    private static Duration lagBetween(long missingSinceNanos, long nanos) {
         return missingSinceNanos >= nanos ? Duration.ZERO : Duration.ofNanos(nanos - missingSinceNanos);
     }
 

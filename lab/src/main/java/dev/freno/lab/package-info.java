@@ -1,13 +1,16 @@
 /**
- * Real databases on this machine: a MariaDB or PostgreSQL primary with those that follow it, for the demo, the integration
- * tests and the benchmarks, with switches that stall, delay, lock, break, freeze, kill and heal them.
- * What only the tests of the server need is in this package there.
+ * Runs real MariaDB, MySQL and PostgreSQL servers on this machine for the demo, integration tests and benchmarks, and
+ * injects faults into them. Helpers that only the server's tests need are in the same package of the server's test
+ * sources.
  *
- * <p>{@link dev.freno.lab.LabCluster} is the way in, {@link dev.freno.lab.SharedLab} holds one for all tests of a JVM;
- * {@link dev.freno.lab.PostgresCluster} is the same for PostgreSQL, with a {@link dev.freno.lab.PostgresReader} of its changes.
- * {@link dev.freno.lab.MySqlServer} starts a MySQL that was installed separately: see CONTRIBUTING.md.
- * Every process started here dies with this JVM, however the JVM ends, and every file is removed. Nothing of freno
- * itself lives here.
+ * <p>Start with {@link dev.freno.lab.LabCluster}. For example, {@code LabCluster.start(LabConfig.of(2))} starts a
+ * MariaDB primary with two replicas, {@code stallReplica(0)} runs {@code STOP SLAVE SQL_THREAD} on the first replica so
+ * that its lag grows, and {@code heal(0)} lets that replica catch up.
+ *
+ * <p>{@link dev.freno.lab.SharedLab} holds one cluster for all tests of a JVM. {@link dev.freno.lab.PostgresCluster} is
+ * the equivalent for PostgreSQL, and {@link dev.freno.lab.PostgresReader} consumes its logical replication slots.
+ * {@link dev.freno.lab.MySqlServer} starts a separately installed MySQL; see CONTRIBUTING.md. All processes are killed
+ * and all files removed when this JVM ends, even by SIGKILL. The package contains no code of freno itself.
  */
 @NullMarked
 package dev.freno.lab;

@@ -42,7 +42,7 @@ public final class GaleraCluster extends DatabaseCluster<GaleraCluster.Node> {
         MariaDb mariaDb = MariaDb.find();
         GaleraCluster cluster = new GaleraCluster(
                 mariaDb, library().orElseThrow(() -> new LabException("no libgalera_smm.so in " + PLACES)));
-        cluster.begin(() -> {
+        cluster.startOrClose(() -> {
             Path data = cluster.primary().data;
             mariaDb.initialise(data, cluster, LabUser.named("replicator"));
             LabDirectory.copy(data, cluster.replica(0).data);

@@ -16,20 +16,20 @@ import org.commonmark.node.Text;
 import org.commonmark.parser.Parser;
 
 /**
- * A document as a tree, and its sections.
+ * A parsed Markdown document of the manual, with its syntax tree and its sections.
  *
- * @param file where it stands, relative to the checkout
- * @param sections in their order; the first has the title of the whole
+ * @param file the path of the document, relative to the checkout
+ * @param sections the sections in order, of which the first carries the document's title
  */
 record Document(String file, Node tree, List<Section> sections) {
     private static final Parser PARSER =
             Parser.builder().extensions(List.of(TablesExtension.create())).build();
 
     /**
-     * What follows a heading, up to the next one.
+     * One section of a Markdown document: a heading and the text up to the next heading.
      *
-     * @param anchor the same as code hosts give it
-     * @param text without markup
+     * @param anchor the heading's URL fragment, generated as on GitHub
+     * @param text the section's text without markup
      */
     record Section(Heading heading, String title, String anchor, String text) {}
 
@@ -42,9 +42,9 @@ record Document(String file, Node tree, List<Section> sections) {
                 String title = text(heading);
                 StringBuilder text = new StringBuilder();
                 for (Node part = node.getNext(); part != null && !(part instanceof Heading); part = part.getNext()) {
-                    append(part, text);
+                    appendPlainText(part, text);
                 }
-                sections.add(new Section(heading, title, anchors.generateId(title), tidy(text)));
+                sections.add(new Section(heading, title, anchors.generateId(title), collapseWhitespace(text)));
             }
         }
         if (sections.isEmpty()) {
@@ -57,18 +57,18 @@ record Document(String file, Node tree, List<Section> sections) {
         return sections.getFirst().title();
     }
 
-    /** What one reads, without its markup, in one line. */
+    /** Returns the plain text of a Markdown node, without markup and on one line. */
     static String text(Node node) {
         StringBuilder text = new StringBuilder();
-        append(node, text);
-        return tidy(text);
+        appendPlainText(node, text);
+        return collapseWhitespace(text);
     }
 
-    private static String tidy(StringBuilder text) {
+    private static String collapseWhitespace(StringBuilder text) {
         return text.toString().replaceAll("\\s+", " ").strip();
     }
 
-    private static void append(Node node, StringBuilder text) {
+    private static void appendPlainText(Node node, StringBuilder text) {
         switch (node) {
             case Text words -> text.append(words.getLiteral());
             case Code code -> text.append(code.getLiteral());
@@ -76,7 +76,7 @@ record Document(String file, Node tree, List<Section> sections) {
             default -> {}
         }
         for (Node child = node.getFirstChild(); child != null; child = child.getNext()) {
-            append(child, text);
+            appendPlainText(child, text);
         }
         if (node instanceof Block
                 || node instanceof TableCell

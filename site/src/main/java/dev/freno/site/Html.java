@@ -16,24 +16,25 @@ import org.commonmark.renderer.html.AttributeProvider;
 import org.commonmark.renderer.html.HtmlRenderer;
 
 /**
- * Makes documents pages. Headings can be linked to; cells know their column, so that a narrow screen can show them as a list.
+ * Renders the manual's documents as HTML pages. Each heading gets an anchor link, and each table cell is labeled with
+ * its column, so that narrow screens can show a table as a list.
  *
- * @param template a page with places for what differs
- * @param files those documents that are there
+ * @param template the HTML page template, with placeholders such as {@code {title}}
+ * @param files the paths of the documents that exist
  */
 record Html(String template, Set<String> files) {
-    /** With more parts than this, the list at the side has the larger ones only. */
-    private static final int MANY_PARTS = 24;
+    /** If a page has more sections than this, its sidebar lists only the level-2 headings. */
+    private static final int MAX_SIDEBAR_SECTIONS = 24;
 
-    /** Once for each document, since it adds links to it. */
+    /** Renders a document as an HTML page. Call only once per document, because anchor links are added to its tree. */
     String page(Page page, Document document) {
         return template.replace("{title}", escape(document.title()))
-                .replace("{contents}", contents(page))
-                .replace("{parts}", parts(document))
-                .replace("{article}", article(document));
+                .replace("{contents}", renderPageList(page))
+                .replace("{parts}", renderSectionList(document))
+                .replace("{article}", renderArticle(document));
     }
 
-    private String contents(Page here) {
+    private String renderPageList(Page currentPage) {
         StringBuilder list = new StringBuilder();
         String chapter = "";
         for (Page page : Page.ALL) {
@@ -43,15 +44,15 @@ record Html(String template, Set<String> files) {
                 list.append("<li>").append(escape(chapter)).append("<ul>");
             }
             if (files.contains(page.file())) {
-                String current = page.equals(here) ? " aria-current=\"page\"" : "";
+                String current = page.equals(currentPage) ? " aria-current=\"page\"" : "";
                 list.append("<li><a href=\"%s\"%s>%s</a>".formatted(page.address(), current, escape(page.label())));
             }
         }
         return list.append("</ul>").toString();
     }
 
-    private static String parts(Document document) {
-        int deepest = document.sections().size() <= MANY_PARTS ? 3 : 2;
+    private static String renderSectionList(Document document) {
+        int deepest = document.sections().size() <= MAX_SIDEBAR_SECTIONS ? 3 : 2;
         List<String> parts = new ArrayList<>();
         for (Document.Section part : document.sections()) {
             int level = part.heading().getLevel();
@@ -67,7 +68,7 @@ record Html(String template, Set<String> files) {
         return HtmlRenderer.builder().build().render(new Text(text));
     }
 
-    private static String article(Document document) {
+    private static String renderArticle(Document document) {
         Map<Node, Map<String, String>> attributes = new HashMap<>();
         for (Document.Section section : document.sections()) {
             attributes.put(section.heading(), Map.of("id", section.anchor()));
@@ -82,15 +83,15 @@ record Html(String template, Set<String> files) {
             @Override
             public void visit(CustomBlock block) {
                 if (block instanceof TableBlock) {
-                    nameCells(block, attributes);
+                    labelCells(block, attributes);
                 }
             }
         });
-        AttributeProvider provider = (node, tag, known) -> {
-            known.putAll(attributes.getOrDefault(node, Map.of()));
+        AttributeProvider provider = (node, tag, nodeAttributes) -> {
+            nodeAttributes.putAll(attributes.getOrDefault(node, Map.of()));
             if (tag.equals("pre")) {
-                // Lines can be longer than the page is wide; the keyboard has to reach their ends, too.
-                known.put("tabindex", "0");
+                // Make code blocks focusable, so that keyboard users can scroll long lines.
+                nodeAttributes.put("tabindex", "0");
             }
         };
         return HtmlRenderer.builder()
@@ -100,7 +101,7 @@ record Html(String template, Set<String> files) {
                 .render(document.tree());
     }
 
-    private static void nameCells(Node table, Map<Node, Map<String, String>> attributes) {
+    private static void labelCells(Node table, Map<Node, Map<String, String>> attributes) {
         List<String> columns = new ArrayList<>();
         for (Node cell = table.getFirstChild().getFirstChild().getFirstChild(); cell != null; cell = cell.getNext()) {
             columns.add(Document.text(cell));

@@ -14,18 +14,19 @@ import org.commonmark.node.Node;
 import org.commonmark.node.Text;
 
 /**
- * Makes links between files links between pages. Those to files that are no pages become plain text, those that lead nowhere are
- * problems. Where a page is only named, as {@code docs/lag.md} in the type of code, its title links to it.
+ * Rewrites links between Markdown files as links between pages of the site. A link to a file that is not a page becomes
+ * plain text, and a broken link is reported as a problem. Inline code that names a page, such as {@code docs/lag.md},
+ * becomes a link with that page's title.
  */
 final class Links {
     private final Path checkout;
     private final Map<String, Document> documents;
     private final Map<String, String> addresses;
 
-    /** What is wrong with the links that were settled, each in a sentence. */
+    /** One error message for each broken link or image found so far. */
     final List<String> problems = new ArrayList<>();
 
-    /** Between all documents that have anchors, pages or not. */
+    /** Creates a link rewriter for these documents, including those that can be linked to but are not pages. */
     Links(Path checkout, Map<String, Document> documents) {
         this.checkout = checkout;
         this.documents = documents;
@@ -34,11 +35,11 @@ final class Links {
                 .collect(Collectors.toMap(Page::file, Page::address));
     }
 
-    void settle(Document document) {
+    void rewriteLinks(Document document) {
         document.tree().accept(new AbstractVisitor() {
             @Override
             public void visit(Link link) {
-                settle(document, link);
+                rewriteLink(document, link);
             }
 
             @Override
@@ -67,7 +68,7 @@ final class Links {
         });
     }
 
-    private void settle(Document document, Link link) {
+    private void rewriteLink(Document document, Link link) {
         String to = link.getDestination();
         if (to.startsWith(Page.NODE) || to.matches("https?://.*")) {
             return;
@@ -76,12 +77,12 @@ final class Links {
         String anchor = hash < 0 ? "" : to.substring(hash + 1);
         String file = hash == 0 ? document.file() : resolve(document, hash < 0 ? to : to.substring(0, hash));
         Document target = documents.get(file);
-        boolean isThere = target == null
+        boolean targetExists = target == null
                 ? Files.exists(checkout.resolve(file))
                 : anchor.isEmpty()
                         || target.sections().stream()
                                 .anyMatch(section -> section.anchor().equals(anchor));
-        if (!isThere) {
+        if (!targetExists) {
             problems.add(document.file() + " links to " + to + ", which is not there");
         }
         String address = addresses.get(file);

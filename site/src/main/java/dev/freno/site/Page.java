@@ -3,22 +3,22 @@ package dev.freno.site;
 import java.util.List;
 
 /**
- * A page of the site.
+ * A page of the manual's website.
  *
- * @param chapter what it belongs to
- * @param file what it is made from, relative to the checkout
- * @param label short, for the list of pages
+ * @param chapter the chapter under which the page is listed in the navigation
+ * @param file the page's source file, relative to the checkout
+ * @param label the short title for the navigation
  */
 record Page(String chapter, String file, String label) {
     static final String START = "README.md";
 
-    /** The description of the routes; its page is made from it. */
+    /** The OpenAPI description of freno's HTTP routes, from which the page "All routes" is generated. */
     static final String ROUTES = "docs/openapi.yaml";
 
-    /** Begins each address within the node; in its place comes how to get there from a page. */
+    /** The placeholder for the node's root URL in links. Each page replaces the placeholder with a relative path. */
     static final String NODE = "@/";
 
-    /** In their order for readers. */
+    /** All pages of the manual, in the order of the navigation. */
     static final List<Page> ALL = List.of(
             new Page("Start here", START, "What freno does"),
             new Page("Start here", "docs/start.md", "Quick start"),
@@ -53,7 +53,7 @@ record Page(String chapter, String file, String label) {
             new Page("Look up", "docs/performance.md", "Performance"),
             new Page("Look up", "docs/architecture.md", "How it is built"));
 
-    /** The last segment of its address; that of the first page is another one. */
+    /** Returns the last segment of the page's URL. The start page is an exception, and is served at /docs. */
     String name() {
         return file.equals(ROUTES) ? "routes" : file.replaceAll(".*/|\\.\\w+$", "");
     }

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** The description of the routes for people: as a document, so that it is linked, searched and shown as all others are. */
+/** Converts the OpenAPI description to Markdown, so that it is linked, searched and rendered like any other page. */
 final class RoutesPage {
     private final JsonNode api;
     private final StringBuilder page = new StringBuilder();
@@ -32,78 +32,83 @@ final class RoutesPage {
         for (JsonNode tag : api.get("tags")) {
             String name = text(tag, "/name");
             page.append("\n## " + name + "\n\n" + text(tag, "/description") + "\n");
-            // Routes with the same level and answers are told of together.
-            Map<List<JsonNode>, Map<String, JsonNode>> alike = new LinkedHashMap<>();
+            // Routes with the same access level and responses share one section.
+            Map<List<JsonNode>, Map<String, JsonNode>> similarRoutes = new LinkedHashMap<>();
             api.get("paths").properties().forEach(path -> {
-                JsonNode route = resolved(path.getValue());
+                JsonNode route = resolveReference(path.getValue());
                 if (text(route, "/get/tags/0").equals(name)) {
                     List<JsonNode> kind = List.of(route.get("x-level"), route.at("/get/responses"));
                     String shown = code(path.getKey().replaceAll("\\{(\\w+)}", ":$1"));
-                    alike.computeIfAbsent(kind, known -> new LinkedHashMap<>()).put(shown, route);
+                    similarRoutes
+                            .computeIfAbsent(kind, _ -> new LinkedHashMap<>())
+                            .put(shown, route);
                 }
             });
-            alike.values().forEach(this::addRoutes);
+            similarRoutes.values().forEach(this::addRoutes);
         }
         page.append("\n## Bodies\n");
         api.at("/components/schemas").properties().forEach(schema -> {
             if (schema.getValue().has("properties")) {
-                page.append("\n### Body: " + schema.getKey() + "\n\n" + meaning(schema.getValue()) + "\n");
-                addTable("key | type | meaning", rows("", schema.getValue()));
+                page.append("\n### Body: " + schema.getKey() + "\n\n" + descriptionOf(schema.getValue()) + "\n");
+                addTable("key | type | meaning", propertyRows("", schema.getValue()));
             }
         });
         return page.toString();
     }
 
     private void addRoutes(Map<String, JsonNode> routes) {
-        List<String> deeds = new ArrayList<>();
+        List<String> routeRows = new ArrayList<>();
         Map<String, JsonNode> parameters = new LinkedHashMap<>();
         routes.forEach((path, route) -> {
-            // Methods that do the same share a row.
+            // HTTP methods with the same summary share one table row.
             Map<String, String> methods = new LinkedHashMap<>();
             Stream.of("get", "post", "delete").filter(route::has).forEach(method -> {
-                String deed = text(route, "/" + method + "/summary");
-                methods.merge(deed, method.toUpperCase(Locale.ROOT), (one, other) -> one + ", " + other);
+                String summary = text(route, "/" + method + "/summary");
+                methods.merge(summary, method.toUpperCase(Locale.ROOT), (one, other) -> one + ", " + other);
             });
-            methods.forEach((deed, by) -> deeds.add(path + " | " + by + " | " + deed));
+            methods.forEach((summary, by) -> routeRows.add(path + " | " + by + " | " + summary));
             for (JsonNode reference : route.path("parameters")) {
-                JsonNode parameter = resolved(reference);
+                JsonNode parameter = resolveReference(reference);
                 String sign = text(parameter, "/in").equals("path") ? ":" : "?";
                 parameters.put(sign + text(parameter, "/name"), parameter);
             }
         });
         page.append("\n### " + routes.keySet().iterator().next() + (routes.size() > 1 ? " and the like\n" : "\n"));
-        addTable("route | by | does", deeds);
+        addTable("route | by | does", routeRows);
         JsonNode first = routes.values().iterator().next();
         page.append("\nLevel: " + text(first, "/x-level") + ".\n");
         if (!parameters.isEmpty()) {
             List<String> rows = new ArrayList<>();
-            parameters.forEach((name, parameter) ->
-                    rows.add(code(name) + " | " + type(parameter.get("schema")) + " | " + meaning(parameter)));
+            parameters.forEach((name, parameter) -> rows.add(
+                    code(name) + " | " + describeType(parameter.get("schema")) + " | " + descriptionOf(parameter)));
             addTable("parameter | type | meaning", rows);
         }
         List<String> answers = new ArrayList<>();
         first.at("/get/responses").properties().forEach(response -> {
-            if (!response.getKey().equals("default")) { // What any route can answer is told once, at the beginning.
-                JsonNode answer = resolved(response.getValue());
+            // The default response applies to every route, and is described once at the top of the page.
+            if (!response.getKey().equals("default")) {
+                JsonNode answer = resolveReference(response.getValue());
                 String bodies = answer.path("content").properties().stream()
                         .map(body -> body.getKey().equals("application/json")
-                                ? type(body.getValue().get("schema"))
+                                ? describeType(body.getValue().get("schema"))
                                 : code(body.getKey()))
                         .collect(Collectors.joining(", or "));
-                answers.add(response.getKey() + " | " + bodies + " | " + meaning(answer));
+                answers.add(response.getKey() + " | " + bodies + " | " + descriptionOf(answer));
             }
         });
         addTable("status | body | means", answers);
     }
 
-    /** The keys of an object, with those of objects inside, unless they have a name and so a table of their own. */
-    private List<String> rows(String prefix, JsonNode schema) {
+    /**
+     * Returns a table row for each property of a schema, including nested objects. Named schemas have their own tables.
+     */
+    private List<String> propertyRows(String prefix, JsonNode schema) {
         List<String> rows = new ArrayList<>();
         schema.path("properties").properties().forEach(property -> {
             JsonNode value = property.getValue();
             String name = prefix + property.getKey();
-            rows.add(code(name) + " | " + type(value) + " | " + meaning(value));
-            rows.addAll(rows(name + ".", value.has("items") ? value.get("items") : value));
+            rows.add(code(name) + " | " + describeType(value) + " | " + descriptionOf(value));
+            rows.addAll(propertyRows(name + ".", value.has("items") ? value.get("items") : value));
         });
         return rows;
     }
@@ -117,7 +122,7 @@ final class RoutesPage {
         return node.at(pointer).asString("");
     }
 
-    private static String meaning(JsonNode described) {
+    private static String descriptionOf(JsonNode described) {
         return text(described, "/description");
     }
 
@@ -125,27 +130,27 @@ final class RoutesPage {
         return "`" + text + "`";
     }
 
-    private JsonNode resolved(JsonNode node) {
+    private JsonNode resolveReference(JsonNode node) {
         return node.has("$ref") ? api.at(text(node, "/$ref").substring(1)) : node;
     }
 
-    private String type(JsonNode schema) {
+    private String describeType(JsonNode schema) {
         if (schema.has("$ref")) {
             String name = text(schema, "/$ref").replaceAll(".*/", "");
-            JsonNode named = resolved(schema);
+            JsonNode named = resolveReference(schema);
             return named.has("properties")
                     ? "[" + name + "](#body-" + name.toLowerCase(Locale.ROOT) + ")"
-                    : type(named);
+                    : describeType(named);
         } else if (schema.has("enum")) {
             return joined(schema.get("enum"), ", ", value -> code(value.asString()));
         } else if (schema.has("const")) {
             return code(text(schema, "/const"));
         } else if (schema.has("oneOf")) {
-            return joined(schema.get("oneOf"), ", or ", this::type);
+            return joined(schema.get("oneOf"), ", or ", this::describeType);
         } else if (schema.has("items")) {
-            return "list of " + type(schema.get("items"));
+            return "list of " + describeType(schema.get("items"));
         } else if (schema.path("additionalProperties").isObject()) {
-            return "object of " + type(schema.get("additionalProperties"));
+            return "object of " + describeType(schema.get("additionalProperties"));
         }
         JsonNode type = schema.path("type");
         String words = type.isArray() ? joined(type, " or ", JsonNode::asString) : type.asString("any");

@@ -16,7 +16,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes the site of a checkout into a folder, and the names of its files into {@code files.txt} there. */
+/** Generates the manual's website from a checkout into a folder, and lists the files in {@code files.txt}. */
 public final class SiteGenerator {
     private final Path checkout;
     private final Path target;
@@ -26,13 +26,13 @@ public final class SiteGenerator {
         this.target = target;
     }
 
-    /** With the checkout and the folder. */
+    /** Generates the website. The arguments are the checkout directory and the output directory. */
     public static void main(String[] arguments) throws IOException {
         new SiteGenerator(Path.of(arguments[0]), Path.of(arguments[1])).write();
     }
 
     void write() throws IOException {
-        // Documents beside the README are no pages, but can be linked to.
+        // Markdown files next to the README are not pages, but are parsed so that links to them can be checked.
         Map<String, Document> documents = new TreeMap<>();
         for (Path folder : List.of(checkout, checkout.resolve("docs"))) {
             for (Path path : list(folder)) {
@@ -46,12 +46,13 @@ public final class SiteGenerator {
         JsonNode routes =
                 JsonMapper.shared().valueToTree(new Load(LoadSettings.builder().build()).loadFromString(description));
         documents.put(Page.ROUTES, Document.parse(Page.ROUTES, new RoutesPage(routes).markdown()));
-        settle(documents);
+        rewriteAndCheckLinks(documents);
 
         Files.createDirectories(target.resolve("above"));
-        for (String file : files()) {
+        for (String file : listOutputFiles()) {
             if (file.endsWith(".html")) {
-                Files.delete(target.resolve(file)); // Of an earlier run: its document may have another name by now.
+                // Remove pages of an earlier run, whose source documents may have been renamed.
+                Files.delete(target.resolve(file));
             }
         }
         writePages(documents);
@@ -59,12 +60,12 @@ public final class SiteGenerator {
         for (Path image : list(checkout.resolve("docs/images"))) {
             Files.write(target.resolve(image.getFileName()), Files.readAllBytes(image));
         }
-        Files.writeString(target.resolve("files.txt"), String.join("\n", files()));
+        Files.writeString(target.resolve("files.txt"), String.join("\n", listOutputFiles()));
     }
 
-    private void settle(Map<String, Document> documents) {
+    private void rewriteAndCheckLinks(Map<String, Document> documents) {
         Links links = new Links(checkout, documents);
-        documents.values().forEach(links::settle);
+        documents.values().forEach(links::rewriteLinks);
         List<String> problems = new ArrayList<>(links.problems);
         for (String file : documents.keySet()) {
             if (file.startsWith("docs/")
@@ -83,7 +84,7 @@ public final class SiteGenerator {
             byte[] text = Objects.requireNonNull(template).readAllBytes();
             html = new Html(new String(text, StandardCharsets.UTF_8), documents.keySet());
         }
-        // For each section its page, title, address from the folder of the pages, and text.
+        // The search index has one entry per section: page label, section title, relative URL and text.
         List<List<String>> search = new ArrayList<>();
         for (Page page : Page.ALL) {
             Document document = documents.get(page.file());
@@ -100,7 +101,7 @@ public final class SiteGenerator {
             String text = html.page(page, document);
             write(isStart ? "index.html" : page.name() + ".html", text, "../");
             if (isStart) {
-                // For an address without a slash at its end, which browsers take for one level higher up.
+                // A copy for /docs without a trailing slash, where browsers resolve relative links one level higher.
                 write("above/index.html", text, "./");
             }
         }
@@ -117,8 +118,8 @@ public final class SiteGenerator {
         }
     }
 
-    /** Also those that were there before, such as the style sheet. */
-    private List<String> files() throws IOException {
+    /** Lists all files in the output directory, including files that were already there, such as the style sheet. */
+    private List<String> listOutputFiles() throws IOException {
         try (Stream<Path> files = Files.walk(target)) {
             return files.filter(Files::isRegularFile)
                     .map(file -> target.relativize(file).toString())

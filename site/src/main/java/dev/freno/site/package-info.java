@@ -1,8 +1,10 @@
 /**
- * Makes the site from {@code README.md} and {@code docs}, when freno is built. What it writes is served by each node;
- * nothing of this package runs there.
+ * Generates the manual's website from {@code README.md} and {@code docs} at build time. Each freno node serves the
+ * generated files, but runs no code of this package.
  *
- * <p>Documents are read, their links settled, and pages written, in this order. What is wrong with any of them ends the build.
+ * <p>The generator parses the Markdown documents, rewrites their links, and renders the pages. For example,
+ * {@code docs/lag.md} becomes {@code lag.html}, which a node serves at {@code /docs/lag}. A broken link, or a document
+ * in {@code docs} that is missing from the page list, fails the build.
  */
 @org.jspecify.annotations.NullMarked
 package dev.freno.site;

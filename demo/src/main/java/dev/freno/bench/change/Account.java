@@ -6,9 +6,9 @@ import java.util.Locale;
 enum Account {
     /** Has all rights in the database, and owns its tables on PostgreSQL. */
     OWNER,
-    /** May read and write the single tables, and create {@code freno_jobs}. */
+    /** An account with read and write privileges on individual tables, which may also create {@code freno_jobs}. */
     COLLEAGUE,
-    /** May read and write the single tables, but cannot create {@code freno_jobs}. */
+    /** An account with read and write privileges on individual tables, which may not create {@code freno_jobs}. */
     GUEST,
     /** Like {@link #COLLEAGUE}, for the second tenant of a table with row level security. */
     NEIGHBOUR;

@@ -12,7 +12,9 @@ import java.util.TreeMap;
 
 /** Runs generated jobs on a database server of its own, and counts their outcomes. For one thread. */
 public final class ChangeOracle implements AutoCloseable {
-    /** If fewer of the jobs change rows and reach their end, a run without violations proves too little. */
+    /**
+     * The minimum fraction of generated jobs that must change rows and finish. Below it, the test proves too little.
+     */
     private static final double LEAST_EXECUTED_SHARE = 0.7;
 
     private static final int LONGEST_STORY = 60;
@@ -45,7 +47,7 @@ public final class ChangeOracle implements AutoCloseable {
         this.server = OracleServer.start(kind, mySqlRoot);
     }
 
-    /** Runs the job of this seed. */
+    /** Generates the job for this seed, runs the job, and verifies its effects. */
     public Result run(long seed) throws SQLException {
         JobCase job = JobCases.generate(kind, seed);
         jobs++;
@@ -89,7 +91,7 @@ public final class ChangeOracle implements AutoCloseable {
         return text.length() <= length ? text : text.substring(0, length) + "…";
     }
 
-    /** How many jobs have broken a property. */
+    /** Returns how many of the generated jobs have violated a guarantee of {@code freno change}. */
     public int violations() {
         return violatingSeeds.values().stream().mapToInt(List::size).sum();
     }
@@ -99,7 +101,7 @@ public final class ChangeOracle implements AutoCloseable {
         return executed >= LEAST_EXECUTED_SHARE * jobs;
     }
 
-    /** The numbers of all jobs so far, in several lines. */
+    /** Returns a multi-line summary of the outcomes of all jobs so far. */
     public String summary() {
         StringBuilder text = new StringBuilder(String.format(
                 Locale.ROOT,

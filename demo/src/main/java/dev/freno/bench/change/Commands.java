@@ -15,7 +15,7 @@ record Commands(Dice dice, Schema schema, Action action, Reads reads, String con
             Pattern.compile("shop in \\(select id from shops where (region <= \\d)\\)");
     private static final String DUPLICATES = "exists (select 1 from orders newer where newer.mail";
 
-    /** A number that is compared with, and can be replaced by a variable. */
+    /** Matches the number in a comparison of a WHERE condition, which can be replaced by a variable. */
     private static final Pattern BOUND = Pattern.compile("(?<=[<>=] )\\d+(?![.\\d])");
 
     Command generate() {

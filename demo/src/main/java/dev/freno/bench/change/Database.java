@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One database of an {@link OracleServer}, as its administrator reads and writes it. */
+/** Administrator access to one database of an {@link OracleServer}, for setting up and inspecting the test tables. */
 final class Database implements AutoCloseable {
     private static final int INSTALLATIONS_PER_VACUUM = 20;
 
@@ -23,7 +23,7 @@ final class Database implements AutoCloseable {
     private final String name;
     private final Connection connection;
 
-    /** The tables are created again only if the next case needs other ones. */
+    /** The schema of the existing tables, kept so that they are recreated only if the next test case needs others. */
     private @Nullable Schema installed;
 
     private int installations;
@@ -47,7 +47,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** Leaves the empty tables of this schema, and nothing that earlier jobs have stored. */
+    /** Resets the database to the empty tables of this schema, and removes all that earlier jobs have stored. */
     void reset(Schema schema) throws SQLException {
         if (!schema.equals(installed)) {
             install(schema);
@@ -123,7 +123,7 @@ final class Database implements AutoCloseable {
         execute(connection, isPostgres ? "analyze orders" : "analyze table orders");
     }
 
-    /** Returns the statement that it has executed. */
+    /** Adds an index on the column, and returns the executed SQL statement. */
     String addIndex(String column) throws SQLException {
         String sql = "create index added_" + (addedIndexes + 1) + " on orders (" + column + ", n)";
         execute(connection, sql);

@@ -3,7 +3,7 @@ package dev.freno.bench.change;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Random choices that a seed repeats. */
+/** A seeded random generator for test cases: the same seed repeats the same choices. */
 final class Dice {
     private final SplittableRandom random;
 
@@ -11,7 +11,7 @@ final class Dice {
         random = new SplittableRandom(seed);
     }
 
-    /** A number from {@code least} to {@code most}, both included. */
+    /** Returns a random number from {@code least} to {@code most}, both inclusive. */
     int between(int least, int most) {
         return random.nextInt(least, most + 1);
     }
@@ -24,14 +24,17 @@ final class Dice {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** One line of a text block, with a number from 10 to 89 for each {@code ~}, and from 1 to 5 for each {@code ?}. */
+    /**
+     * Picks a random line of the templates, and replaces each {@code ~} by a number from 10 to 89, and each {@code ?}
+     * by a number from 1 to 5.
+     */
     String line(String templates) {
         return pick(templates.lines().toList())
                 .replace("~", Integer.toString(between(10, 89)))
                 .replace("?", Integer.toString(between(1, 5)));
     }
 
-    /** Independent dice, so that more throws of the one do not change the throws of the other. */
+    /** Returns an independent random generator, so that drawing more numbers from one does not affect the other. */
     Dice split() {
         return new Dice(random.nextLong());
     }

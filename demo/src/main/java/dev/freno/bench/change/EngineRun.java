@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * throttler or output, and with chunks of a fixed size.
  */
 final class EngineRun implements AutoCloseable {
-    /** As many as the command tolerates in a row. */
+    /** The number of consecutive failures that {@code freno change} tolerates. */
     private static final int MOST_FAILURES = 10;
 
     private final Task input;
@@ -68,7 +68,7 @@ final class EngineRun implements AutoCloseable {
         };
     }
 
-    /** Executes at most one transaction. */
+    /** Advances the job by one step, which executes at most one transaction. */
     Progress next() {
         try {
             ChangeJob current = job == null ? startNextJob() : job;
@@ -143,7 +143,7 @@ final class EngineRun implements AutoCloseable {
         return givesUp ? new Progress.Failed(failure.message()) : new Progress.Running("retry: " + failure.message());
     }
 
-    /** Whether the last line after a stop advises to run the same command again. */
+    /** Returns true if the final message of a stopped job advises the user to run the same command again. */
     boolean advisesSameCommand() {
         return afterStop != Step.AfterStop.STARTS_OVER;
     }
@@ -156,7 +156,7 @@ final class EngineRun implements AutoCloseable {
         return wasAccepted;
     }
 
-    /** Whether this run has found the checkpoint of an earlier one for its first statement. */
+    /** Returns true if this run's first statement has resumed from the checkpoint of an earlier run. */
     boolean hasResumed() {
         return hasResumed;
     }
@@ -165,7 +165,7 @@ final class EngineRun implements AutoCloseable {
         return message.contains("another name") || message.contains("--name");
     }
 
-    /** The single statements of advice, which has no semicolon in a value, since no generated key has one. */
+    /** Splits the SQL that freno advises into statements at semicolons, which no generated key value contains. */
     static List<String> splitStatements(String advice) {
         return List.of(advice.strip().split(";\\s*", 0));
     }

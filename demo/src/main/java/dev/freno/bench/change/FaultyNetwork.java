@@ -26,7 +26,7 @@ final class FaultyNetwork implements AutoCloseable {
     private int faults;
 
     enum Fault {
-        /** The server never gets the next commit. */
+        /** The connection is lost before the next COMMIT reaches the server. */
         BEFORE_COMMIT,
         /** The server commits, but its answer is lost. */
         AFTER_COMMIT,
@@ -50,7 +50,11 @@ final class FaultyNetwork implements AutoCloseable {
         return (Connection) proxy(Connection.class, session::invokeConnection);
     }
 
-    /** @param statements how many statements succeed before an {@link Fault#AFTER_STATEMENT} */
+    /**
+     * Schedules the loss of the job's connection.
+     *
+     * @param statements how many statements succeed before an {@link Fault#AFTER_STATEMENT}
+     */
     void plan(Fault fault, int statements) {
         planned = fault;
         statementsBeforeFault = statements;

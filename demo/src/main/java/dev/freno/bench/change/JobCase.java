@@ -43,13 +43,13 @@ record JobCase(
         DELETE_WITH_ITEMS
     }
 
-    /** What the condition depends on. */
+    /** The kind of data that the job's WHERE condition reads. */
     enum Reads {
         THE_ROW,
         AN_INDEX,
         OTHER_TABLES,
         ITS_OWN_TABLE,
-        /** A random number, so that any row may be changed, and none has to be. */
+        /** The condition depends on a random number, so any row may be changed, and no row has to be. */
         CHANCE
     }
 

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** Generates the case of a seed. {@link Dice#line} fills the {@code ~} and {@code ?} of the templates with numbers. */
 final class JobCases {
-    /** So many consecutive seeds share a schema, because creating the tables costs more than running a job. */
+    /** This many consecutive seeds share a schema, because creating the tables costs more than running a job. */
     private static final int SEEDS_PER_SCHEMA = 5;
 
     private static final String ROW_CONDITIONS = """
@@ -120,7 +120,8 @@ final class JobCases {
 
     private Action action() {
         if (schema.key() == Schema.Key.NONE && !dice.oneIn(10)) {
-            return dice.oneIn(3) ? Action.MOVE : Action.DELETE; // most other jobs need a key
+            // Most other kinds of job need a table with a unique key.
+            return dice.oneIn(3) ? Action.MOVE : Action.DELETE;
         }
         if (schema.allowsChildrenFirst() && dice.oneIn(4)) {
             return Action.DELETE_WITH_ITEMS;
@@ -153,9 +154,9 @@ final class JobCases {
         if (schema.hasIndexes() && dice.oneIn(4)) {
             return Reads.AN_INDEX;
         }
-        // The second of two plain statements would evaluate such a condition on other rows than the first.
+        // The second of two plain statements would evaluate a condition on its own table against already changed rows.
         boolean allowsOwnTable = action != Action.DELETE_WITH_ITEMS && action != Action.COPY;
-        // Without a key, there can be no key list, so such a condition has to be refused.
+        // A table without a key allows no key list, so freno must refuse a condition that reads the job's own table.
         return allowsOwnTable && dice.between(1, schema.key() == Schema.Key.NONE ? 30 : 5) <= 2
                 ? Reads.ITS_OWN_TABLE
                 : dice.pick(List.of(Reads.THE_ROW, Reads.OTHER_TABLES));

@@ -28,7 +28,7 @@ final class OracleServer implements AutoCloseable {
     private final Database shop;
     private final Database untouched;
 
-    /** A new session of PostgreSQL costs more than a whole job, so its connections are used again. */
+    /** A pool of idle connections, because opening a PostgreSQL session costs more than running a whole job. */
     private final Map<Account, Deque<Connection>> idle = new EnumMap<>(Account.class);
 
     private OracleServer(ServerKind kind, DatabaseServer server, Runnable stop) throws SQLException {

@@ -24,7 +24,7 @@ final class OtherSessions {
         readColumns = named.isEmpty() ? COLUMNS : named;
     }
 
-    /** One statement that writes to the tables as they are now. */
+    /** Generates one INSERT, UPDATE or DELETE that fits the current contents of the tables. */
     String write(Snapshot now) {
         if (now.orders().isEmpty()) {
             return RowGenerator.insertOrders(List.of(rows.order()));
@@ -78,7 +78,7 @@ final class OtherSessions {
         };
     }
 
-    /** Mostly an order that matches the condition. */
+    /** Picks a random row of {@code orders}, usually one that matches the job's condition. */
     private Row order(Snapshot now) {
         List<Row> matching = now.orders().values().stream()
                 .filter(order -> now.matching().contains(order.number("n")))

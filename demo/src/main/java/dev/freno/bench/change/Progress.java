@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** The result of one step of a job, in the terms of a user who watches the command. */
 sealed interface Progress {
-    /** The command goes on with another step, which may be a retry. */
+    /** The job has not finished: another step follows, which may be a retry. */
     record Running(String description) implements Progress {}
 
     /**

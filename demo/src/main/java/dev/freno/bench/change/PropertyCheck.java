@@ -25,10 +25,10 @@ final class PropertyCheck {
     /** The smallest chunk of {@code --children-first}, in rows of all tables. */
     private static final int FAMILY_ROWS = 100;
 
-    /** The most that one step may write to, or remove from, freno's own tables. */
+    /** The maximum number of characters that one step may write to, or remove from, freno's checkpoint tables. */
     private static final int CHECKPOINT_CHARACTERS = 128 * 1024;
 
-    /** The most that a finished job may leave in them. */
+    /** The maximum number of characters that a finished job may leave in freno's checkpoint tables. */
     private static final int LEFT_CHARACTERS = 16 * 1024;
 
     private final JobCase job;
@@ -116,7 +116,7 @@ final class PropertyCheck {
         return new Changes(orders, items);
     }
 
-    /** Reads the tables again, and returns the orders that have been changed, each for the first time. */
+    /** Rereads the tables, verifies that no order was changed twice, and returns the newly changed orders. */
     Set<Integer> checkOnce() throws SQLException {
         Snapshot before = now;
         now = shop.snapshot(condition);
@@ -238,7 +238,7 @@ final class PropertyCheck {
         }
     }
 
-    /** Fails unless there are no such rows. */
+    /** Reports a violation of the property unless the set of wrong rows is empty. */
     static void require(Set<Integer> wrongRows, Property property, String what) {
         if (!wrongRows.isEmpty()) {
             throw property.violation(what, wrongRows);

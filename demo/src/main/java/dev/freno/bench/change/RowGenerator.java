@@ -18,7 +18,7 @@ final class RowGenerator {
     /** A prime that is larger than any table, by which the keys are shuffled. */
     private static final int KEYS = 2_003;
 
-    /** So many items of one order do not fit into a transaction of {@code --children-first}. */
+    /** An order with this many items does not fit into one transaction of {@code --children-first}. */
     private static final int LARGE_FAMILY = 130;
 
     private final Dice dice;
@@ -74,7 +74,7 @@ final class RowGenerator {
         return "(" + ++lastItem + ", " + order + ", " + (dice.oneIn(3) ? "'late'" : "'sent'") + ")";
     }
 
-    /** A new order that follows no other. */
+    /** Generates a row of {@code orders} whose column {@code follows} refers to no other order. */
     Row order() {
         int n = ++lastOrder;
         int place = n - loadedAfter;

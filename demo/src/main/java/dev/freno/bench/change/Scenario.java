@@ -38,7 +38,7 @@ final class Scenario implements AutoCloseable {
     private final List<Run> started = new ArrayList<>();
     private final List<Run> running = new ArrayList<>();
 
-    /** Commands that have been typed, and connect when no other run is left. */
+    /** Runs of the command that the user has started, but that connect only after all other runs have ended. */
     private final Deque<Run> waiting = new ArrayDeque<>();
 
     /** How many rows all runs have changed, by tenant and table. */
@@ -56,13 +56,15 @@ final class Scenario implements AutoCloseable {
 
     /** How a job has ended without breaking a property. */
     enum Outcome {
-        /** With exit status 0. */
+        /** The job has ended with exit status 0. */
         DONE,
-        /** With status 1, because it could not tell whether some rows still match, or could not delete them. */
+        /**
+         * The job has ended with status 1, because freno could not delete some rows, or verify that they still match.
+         */
         KEPT_ROWS,
-        /** With status 1 halfway, because going on could have lost or doubled rows. */
+        /** The job has stopped halfway with status 1, because continuing could have lost or duplicated rows. */
         GAVE_UP,
-        /** With status 1 before it changed a row. */
+        /** The job was refused with status 1 before it changed a row. */
         REFUSED
     }
 
@@ -141,7 +143,7 @@ final class Scenario implements AutoCloseable {
         return check.changedOrders();
     }
 
-    /** The message with which the job was refused or has given up. */
+    /** Returns the error message with which freno refused or abandoned the job. */
     String refusal() {
         return refusal;
     }
@@ -430,7 +432,9 @@ final class Scenario implements AutoCloseable {
         finished.counts().ifPresent(counts -> countedTables().forEach(table -> checkCount(run, table, counts)));
     }
 
-    /** A count covers the whole job, which has begun with this run or an earlier one, or else only this run. */
+    /**
+     * Verifies a reported row count, which must cover either the whole job, including earlier runs, or only this run.
+     */
     private void checkCount(Run run, String table, Map<String, Long> counts) {
         long reported = counts.getOrDefault(table, 0L);
         long total = totals.getOrDefault(run.tenant, Map.of()).getOrDefault(table, 0L);

@@ -20,7 +20,7 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
     enum Key {
         ID(", primary key (id), unique (n)"),
         DAY_AND_ID(", primary key (day, id), unique (n)"),
-        /** As partitioning by a state demands. The application updates {@code stage}. */
+        /** A composite primary key, as a table partitioned by state needs. The application updates {@code stage}. */
         STAGE_AND_ID(", primary key (stage, id), unique (n)"),
         CODE(", primary key (code), unique (n)"),
         ONLY_UNIQUE(", unique (n)"),

@@ -65,7 +65,9 @@ record Connections(World world, RandomGenerator random, Lag lag, Duration deadli
         return session;
     }
 
-    /** Usually less than a millisecond. During incidents it can be seconds, as when a packet is lost. */
+    /**
+     * Picks a network latency: usually below a millisecond, but up to seconds during incidents, as after packet loss.
+     */
     private long latency() {
         int kind = world.isRepaired ? 0 : random.nextInt(1_000);
         int millis = kind < 960 ? 1 : kind < 996 ? 20 : kind < 999 ? 500 : 3_000;

@@ -63,11 +63,11 @@ final class Database {
     TransactionRanges ranges = new TransactionRanges();
     /** The last transaction of each domain in the log: MariaDB's {@code gtid_binlog_pos}. */
     Map<String, Write> lastLogged = new TreeMap<>();
-    /** The same without the server's own local transactions: MariaDB's {@code gtid_slave_pos}. */
+    /** The last replicated transaction of each domain, without local transactions: MariaDB's {@code gtid_slave_pos}. */
     Map<String, Write> lastApplied = new TreeMap<>();
     /** PostgreSQL's timeline. */
     long timeline = 1;
-    /** How many transactions at the start of the primary's log this server is known not to lack. */
+    /** The length of the prefix of the primary's log in which this server is known to miss no transaction. */
     int verifiedPrefix;
     /** The parsed GTID set, kept because probes are more frequent than writes; null after a change. */
     @Nullable Position cachedPosition;
@@ -95,7 +95,7 @@ final class Database {
     /** How many transactions the applier reads in each step of the world. */
     int speed = FULL_SPEED;
 
-    // What the oracle needs to decide what the node could have known.
+    // The following times let the oracle decide which facts the freno node could have observed.
 
     /** When the server was first reachable after the last promotion; {@link Long#MAX_VALUE} if it has not been yet. */
     long reachedNanos;
@@ -103,7 +103,7 @@ final class Database {
     long demotedNanos = Long.MIN_VALUE / 2;
     /** When the node last could not reach the server. */
     long unreachableNanos;
-    /** When the server was last skipped or not listed. */
+    /** The last time at which the server was skipped, or omitted by host discovery. */
     long leftOutNanos = Long.MIN_VALUE;
 
     Database(int number) {

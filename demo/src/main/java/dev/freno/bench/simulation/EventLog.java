@@ -27,7 +27,7 @@ final class EventLog {
         lines.add(new Line(atNanos, true, sentence));
     }
 
-    /** What happened to the servers and was done to the node, without the node's own events. */
+    /** Returns the logged incidents and operator actions, without the events that the freno node itself emitted. */
     List<String> worldEvents() {
         return lines.stream().filter(line -> !line.isOfNode()).map(Line::text).toList();
     }

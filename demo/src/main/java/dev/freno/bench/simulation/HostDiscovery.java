@@ -30,7 +30,7 @@ final class HostDiscovery implements HostSource {
     private boolean fails;
     private long latencyNanos;
     private int nodeRestarts;
-    /** Whether the node has fetched a list since it was started. */
+    /** Whether the freno node has fetched the list of hosts since the node started. */
     private boolean hasNodeFetched;
 
     /**
@@ -84,7 +84,10 @@ final class HostDiscovery implements HostSource {
         hasNodeFetched = false;
     }
 
-    /** Since when the node has known that a server belongs to the store; {@link #NEVER} if it need not know that. */
+    /**
+     * Returns since when freno has had the server in the store, or {@link #NEVER} if freno need not have discovered the
+     * server.
+     */
     long knownSinceNanos(Database server) {
         Listing listing = listings.get(server);
         if (listing == null || !listing.address().equals(server.address)) {

@@ -122,7 +122,7 @@ final class Incidents {
         followUps.after(millis, () -> server.isCutOff = false);
     }
 
-    /** One to three transactions, far enough apart for the node to see the server's position advance. */
+    /** Writes one to three errant transactions, far enough apart for freno to see the server's position advance. */
     private void writeErrantTransactions(Database server) {
         for (int left = world.chance(3); left >= 0; left--) {
             followUps.after(left * world.chance(1_500), () -> {
@@ -182,7 +182,10 @@ final class Incidents {
                 || world.servers.stream().anyMatch(server -> server.heartbeatDomain != null);
     }
 
-    /** A server that is down already, or the source of the primary: the passive primary, or the old primary. */
+    /**
+     * Picks the server that stays down for maintenance: one that is down already, or the primary's replication source,
+     * which is the passive or the old primary.
+     */
     private @Nullable Database chooseServerForMaintenance() {
         List<Database> candidates = world.servers.stream()
                 .filter(server -> server != world.primary && listsAnotherReplicaThan(server))

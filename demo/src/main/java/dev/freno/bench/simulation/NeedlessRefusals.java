@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** How long jobs were refused although all servers were healthy, by the incident before. Not thread-safe. */
+/**
+ * Statistics on how long checks were refused although all servers were healthy, grouped by the preceding incident. Not
+ * thread-safe.
+ */
 final class NeedlessRefusals {
     private static final double NANOS = 1e9;
 
@@ -31,7 +34,7 @@ final class NeedlessRefusals {
         others.byIncident.forEach((incident, periods) -> byIncident.merge(incident, periods, Periods::plus));
     }
 
-    /** One line for each kind of incident. */
+    /** Formats the statistics of needless refusals, with one line for each kind of incident. */
     @Override
     public String toString() {
         return byIncident.entrySet().stream()

@@ -2,7 +2,7 @@ package dev.freno.bench.simulation;
 
 import dev.freno.core.store.InstanceKey;
 
-/** What operators and failures do to the node and to host discovery. */
+/** Simulates operator actions and failures that affect the freno node and host discovery. */
 final class Operations {
     private final World world;
     private final FollowUps followUps;
@@ -105,7 +105,7 @@ final class Operations {
         followUps.after(millis, () -> node.receivesChecks = true);
     }
 
-    /** Undoes all of the above. The server under maintenance, if there is one, is the only skipped host afterwards. */
+    /** Undoes the incidents of this class. Afterwards, only a server under maintenance remains skipped. */
     void repair() {
         world.scheduler.freezeNode(0);
         node.recoverAllHosts();

@@ -64,7 +64,7 @@ final class Oracle {
         return wrong;
     }
 
-    /** How often a check had to be refused because of lag, and was. */
+    /** Returns how often freno correctly refused a check because of replication lag. */
     int refusals() {
         return refusals;
     }
@@ -192,7 +192,10 @@ final class Oracle {
         return !world.scheduler.isNodeFrozen() && server.isReachable() && isInStoreFor(server, DISCOVERY_NANOS);
     }
 
-    /** A host that has just joined the store does not count until the node has had time for a first reading. */
+    /**
+     * Returns whether the server's lag must affect checks. A newly listed host is exempt until freno has had time for a
+     * first reading.
+     */
     private boolean counts(Database server) {
         return isInStoreFor(server, node.freshnessNanos() + DISCOVERY_NANOS);
     }

@@ -38,7 +38,7 @@ final class Scheduler {
 
     /** A probe loop, which has a thread of its own in a real node. */
     interface Loop {
-        /** When the next step is due. Other tasks can change this instant. */
+        /** Returns the simulated time of the probe loop's next step. Other tasks can change this time. */
         long dueNanos();
 
         /** Runs one step, which may block. Returns false if the loop has ended. */
@@ -72,7 +72,7 @@ final class Scheduler {
         }
     }
 
-    /** A thread, which runs only while it has its turn. */
+    /** A thread of the simulation, which runs only while the scheduler has given it the turn. */
     private static final class SimulatedThread {
         private final Thread thread;
         private volatile boolean hasTurn;

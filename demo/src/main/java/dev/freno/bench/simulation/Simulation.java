@@ -43,7 +43,7 @@ public final class Simulation implements AutoCloseable {
         this.strictness = strictness;
     }
 
-    /** How many histories have ended. */
+    /** Returns how many simulation runs have finished. */
     public long histories() {
         return done.get();
     }

@@ -64,7 +64,10 @@ final class World {
     /** Never used for what the node causes, such as probes, so that a seed does not depend on the node's code. */
     private final RandomGenerator random;
 
-    /** For a transaction that the primary did not commit as the primary: since when its replicas owe it. */
+    /**
+     * For each transaction that the primary did not originate as primary, the time from which a replica that lacks the
+     * transaction counts as lagging.
+     */
     private final Map<Write, Long> owedSinceNanos = new HashMap<>();
 
     private final Replication replication = new Replication(this);
@@ -249,7 +252,7 @@ final class World {
         isApplicationPaused = false;
         // With a shared WAL archive, PostgreSQL never uses a timeline twice.
         next.timeline = ++newestTimeline;
-        // Until now, the other servers did not owe the transactions that the old primary lacks.
+        // Transactions that the old primary lacks count towards the other servers' lag only from now on.
         next.log.stream().filter(write -> !primary.hasExecuted(write)).forEach(this::recordArrivalOnPrimary);
         for (Database server : servers) {
             server.verifiedPrefix = 0;

@@ -28,8 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which hosts each metric of a store has, and whether each of them counts: those that the store lists, its primary, and
- * what else follows that one or has a value elsewhere. Guarded by the store's lock.
+ * Decides which hosts each metric of a store has, and whether each host counts in checks. The hosts are the listed
+ * servers, the primary, consumers such as replication slots, and the series of external metrics. Guarded by the store's
+ * lock.
  */
 final class CountedHosts {
     private final StoreConfig config;
@@ -43,18 +44,21 @@ final class CountedHosts {
 
     private Rules rules = Rules.NONE;
 
-    /** What each primary has told of its followers, by metric: a store can have several clusters. */
+    /**
+     * The consumers (standbys and replication slots) that each primary has reported, by metric and then by primary,
+     * because a store can have several clusters.
+     */
     private final Map<String, Map<InstanceKey, Map<InstanceKey, Follower>>> told = new HashMap<>();
 
-    /** What has values besides servers, by the metric that knows it, and whether it is abandoned. */
+    /** For each metric, the consumers and external series that have a value, and whether each one is abandoned. */
     private final Map<String, Map<InstanceKey, Boolean>> others = new HashMap<>();
 
     /**
-     * Of a store without hosts.
+     * Creates the hosts of a store, which are empty at first.
      *
-     * @param roles who is whose primary at present
-     * @param leads whether a server is behind nobody
-     * @param events takes those for which nobody waits any more
+     * @param roles supplies the present replication roles
+     * @param leads tests whether a server is a primary, and so has no lag
+     * @param events receives an event when a consumer is abandoned
      */
     CountedHosts(
             StoreConfig config, HostChecks checks, Supplier<Roles> roles, Predicate<InstanceKey> leads, Events events) {
@@ -81,14 +85,15 @@ final class CountedHosts {
         return host.host().toLowerCase(Locale.ROOT);
     }
 
-    /** What followed another primary is forgotten. */
+    /** Forgets the consumers that the previous primaries reported. The series of external metrics are kept. */
     void primariesChanged() {
         others.keySet().retainAll(config.signals().keySet());
         told.clear();
     }
 
     /**
-     * All that follows any primary, after one of them has told of its own. Of those with one name, the worst counts.
+     * Records the consumers that one primary has reported, and returns the consumers of all primaries. If two consumers
+     * have the same name, the worse reading counts.
      */
     Map<InstanceKey, Follower> followers(MetricSpec metric, InstanceKey primary, Map<InstanceKey, Follower> latest) {
         Map<InstanceKey, Map<InstanceKey, Follower>> known =
@@ -117,7 +122,10 @@ final class CountedHosts {
         rules = latest;
     }
 
-    /** These, and no others, have a value for a metric besides servers; returns whether that is news. */
+    /**
+     * Replaces the consumers or external series of a metric, and returns whether the set of names or an abandoned flag
+     * has changed.
+     */
     boolean othersChanged(MetricSpec metric, Map<InstanceKey, Follower> latest) {
         Map<InstanceKey, Boolean> known = new HashMap<>();
         latest.forEach((name, follower) -> known.put(name, follower.isAbandoned()));
@@ -132,14 +140,16 @@ final class CountedHosts {
         return !known.equals(before);
     }
 
-    /** All that have values. */
+    /** Returns the listed servers, and the consumers and external series of all metrics. */
     Set<InstanceKey> all() {
         Set<InstanceKey> all = new HashSet<>(listed);
         others.values().forEach(known -> all.addAll(known.keySet()));
         return all;
     }
 
-    /** A metric of the primary is asked of it also where the store does not list it. */
+    /**
+     * Returns the hosts of a metric. A metric of the primary is read there even if the store does not list the primary.
+     */
     Collection<InstanceKey> of(MetricSpec metric) {
         Set<InstanceKey> known = others.getOrDefault(metric.name(), Map.of()).keySet();
         SignalSettings signal = config.signals().get(metric.name());
@@ -167,10 +177,11 @@ final class CountedHosts {
 
     HostStatus status(MetricSpec metric, InstanceKey host, Moment now) {
         if (metric.ask().isPrimary() && isAskedAsPrimary(metric, host)) {
-            // It is asked for what only a primary knows. Rules and HTTP checks that leave it out are about its lag.
+            // This metric exists only on the primary. Skip rules and HTTP checks concern a host's lag, so they do not
+            // apply.
             return HostStatus.COUNTED;
         }
-        // Other programs name a server by a port of their own, such as that of an exporter.
+        // Prometheus names a server with another port, such as the exporter's, so the server is matched by host name.
         InstanceKey server = metric.ask() == Ask.ELSEWHERE ? alone.getOrDefault(hostName(host), host) : host;
         if (config.ignores(host) || config.ignores(server)) {
             return HostStatus.IGNORED;
@@ -201,8 +212,8 @@ final class CountedHosts {
     }
 
     /**
-     * While no primary is known, any server may turn out to be the one that reports its followers. A store's only
-     * server needs none to be the primary.
+     * Returns whether a server is probed for a metric of the primary. While no primary is known, any server may turn
+     * out to be the one that reports consumers, and a store's only server counts as the primary.
      */
     private boolean isAskedAsPrimary(MetricSpec metric, InstanceKey host) {
         Roles present = roles.get();
@@ -214,7 +225,10 @@ final class CountedHosts {
         return listed.stream().filter(each -> !config.ignores(each)).toList().equals(List.of(host));
     }
 
-    /** Whether a metric is a lag by position: the 0 of a primary must not make up for the lag of others. */
+    /**
+     * Returns whether a metric is a lag computed from replication positions. The primary is left out of such a metric,
+     * so that its lag of 0 cannot stand in for replicas that have no value.
+     */
     private boolean isByPosition(MetricSpec metric) {
         return ServerSettings.isByPosition(config, config.spec().metrics().indexOf(metric));
     }

@@ -12,14 +12,15 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Brings the group's news to the stores. The group starts before them: a store is told how things stand when it is added.
+ * Passes changes of leadership and rules from the group of freno nodes to the stores. The group starts first, so each
+ * store receives the present state when it is added.
  *
- * <p>A change of the skipped hosts has reached every store when {@link #rulesChanged} returns, and a command is
- * acknowledged only after that: whoever was told that a host is skipped never sees it counted. Throttles do not concern
- * the stores: checks read them from the group.
+ * <p>A change of the skipped hosts has reached every store when {@link #rulesChanged} returns. The command is
+ * acknowledged only after that, so a client never sees a host counted after skipping it. Throttle rules are not passed
+ * on, because checks read them from the group.
  *
- * <p>With leadership the stores are probed at full rate, and their hosts asked for anew, from that moment on; without it
- * they stand by. Thread-safe.
+ * <p>When this node becomes the leader, host discovery is refreshed and the stores are probed at the full rate. On a
+ * follower they are probed at the standby rate. Thread-safe.
  */
 public final class GroupToStores implements GroupListener {
     private final Events events;
@@ -32,11 +33,11 @@ public final class GroupToStores implements GroupListener {
     private boolean leading;
 
     /**
-     * To be called before stores are added.
+     * Sets the callbacks and the initial rules. Must be called before stores are added.
      *
-     * @param counter of changes of leadership; counts now if this node leads already
-     * @param refresher asks for the newest hosts
-     * @param inForce the rules as they are
+     * @param counter counts changes of leadership; is run at once if this node is already the leader
+     * @param refresher refreshes host discovery
+     * @param inForce supplies the present rules
      */
     public synchronized void connect(Runnable counter, Runnable refresher, Supplier<Rules> inForce) {
         leadershipChanges = counter;
@@ -47,22 +48,22 @@ public final class GroupToStores implements GroupListener {
         }
     }
 
-    /** From now on this is called after each change of leadership or rules. */
+    /** Sets the callback that runs after each change of leadership or rules. */
     public synchronized void onChange(Runnable told) {
         changed = told;
     }
 
     /**
-     * Of a group that has no stores yet.
+     * Creates the listener, without stores.
      *
-     * @param events takes changes of leadership and members, and rules whose time is over
+     * @param events receives changes of leadership and membership, and expired rules
      */
     public GroupToStores(Events events, Moments moments) {
         this.moments = moments;
         this.events = events;
     }
 
-    /** From now on news go to these, too; how things stand has reached them when this returns. */
+    /** Adds stores, and passes the present rules and leadership to them before returning. */
     synchronized void add(Collection<RunningStore> added) {
         stores.addAll(added);
         tell(added);

@@ -7,13 +7,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Other databases from which a replica collects, too. While one of them is off, no job can write there, and nobody
- * needs to wait for it. Guarded by the store's lock.
+ * Handles multi-source replicas, which also replicate from unrelated databases. While such a database is down, no job
+ * can write to it, so it must not block checks. Guarded by the store's lock.
  */
 record MultiSourceFilter(Servers servers) {
     /**
-     * Behind which primaries a replica can be: without those that are off, if the store has a primary that all of its
-     * replicas have, and the others share no history with it.
+     * Returns the primaries against which a replica's lag is measured. A primary that is down is left out if all listed
+     * replicas share another primary, and the two primaries have no transactions in common.
      */
     Set<InstanceKey> mayLack(Set<InstanceKey> primaries) {
         if (primaries.size() < 2 || primaries.stream().allMatch(servers::isConnected)) {
@@ -33,7 +33,7 @@ record MultiSourceFilter(Servers servers) {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whether neither freno nor any replica has a connection to it. */
+    /** Returns whether neither freno nor any replica is connected to the primary. */
     private boolean isOff(InstanceKey primary) {
         return !servers.isConnected(primary)
                 && servers.asked().values().stream()

@@ -20,16 +20,16 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What people want to know of a store beside the readings of its hosts. Guarded by the store's lock. */
+/** Prepares the readings of a store's hosts for reports, and adds advice to failures. Guarded by the store's lock. */
 record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, Moments moments) {
     private static final double NANOS = 1e9;
 
-    /** A server that is asked again sooner needs no word of that. */
+    /** A report mentions the time of the next login attempt only if that attempt is at least this far away. */
     private static final long SOON_NANOS = Duration.ofMinutes(1).toNanos();
 
     /**
-     * What is known of each host, with more in the text of each failure. Of a dormant store, with the least lags that
-     * the hosts can have had: a primary that is asked rarely makes a lag by position look longer.
+     * Returns the readings of all hosts, with advice added to each failure. For a dormant store, each lag is reduced by
+     * the probe interval, because rare probes of the primary make the measured lag look longer.
      */
     List<List<HostReading>> readable(List<List<HostReading>> hosts, boolean isDormant) {
         Moment now = moments.now();
@@ -45,13 +45,15 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
                 .toList();
     }
 
-    /** Whether it was a replica when it last had a value, and is the primary now. */
+    /**
+     * Returns whether a host is the primary and the metric applies only to replicas, so any old reading is outdated.
+     */
     private boolean isNoReplica(HostReading host, int metric) {
         return host.status() == HostStatus.PRIMARY
                 && config.spec().metrics().get(metric).ask() == Ask.REPLICAS;
     }
 
-    /** @param error by how many seconds the lag may be too long */
+    /** @param error the number of seconds by which the measured lag may be too high */
     private HostReading readable(HostReading host, double error, Moment now) {
         return switch (host.reading()) {
             case Failure failure -> {
@@ -77,7 +79,7 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
 
     private @Nullable String more(InstanceKey host, Moment now) {
         Server server = servers.asked().get(host);
-        // If freno has a way to the replicas only, nothing can be known of what the primary alone knows.
+        // If freno may log in only to the replicas, the metrics of the primary can never be read, so add advice.
         boolean isClosed = server != null
                 && server.state() == null
                 && server.failure() != null

@@ -36,17 +36,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything that is made from {@code Stores} in the configuration, as one thing: built and begun by {@link #start}, exchanged
- * while checks go on by {@link #replace}, ended by {@link #close}.
+ * Manages the stores that are configured under {@code Stores}: {@link #start} starts them, {@link #replace} exchanges
+ * them on a reload while checks continue, and {@link #close} stops them.
  *
- * <p>A store that is configured anew is built beside the one that serves, and takes its place once it has been read. Where its
- * hosts, or what names them, do not answer, it does so after {@link #readLimit} all the same: what is configured counts, and
- * checks are refused until there are readings.
+ * <p>A store with a changed configuration is built next to the old one, and replaces it once its hosts have been
+ * probed. If the hosts or host discovery do not answer, the new store takes over after {@link #readLimit} anyway, and
+ * refuses checks until it has readings.
  *
- * <p>Thread-safe. Checks never wait for any of this: they see {@link Stores}, which is replaced as a whole.
+ * <p>Thread-safe. Checks never wait for a reload, because they read {@link Stores}, which is replaced atomically.
  */
 public final class RunningStores implements AutoCloseable {
-    /** Within this time a store can be read, unless its hosts are farther behind. */
+    /** The time allowed for a new store's first readings. A store with a high lag threshold gets more. */
     private static final Duration READ_LIMIT = Duration.ofSeconds(10);
 
     private static final Duration LONGEST_READ_LIMIT = Duration.ofMinutes(5);
@@ -55,22 +55,22 @@ public final class RunningStores implements AutoCloseable {
     private static final long TICK_MILLIS = 20;
 
     private final Parts parts;
-    /** Reports read it at any time. */
+    /** The stores that answer checks. Reports read this map without the lock. */
     private final Map<StoreKey, Running> serving = new ConcurrentHashMap<>();
 
-    /** Those that are not read yet. */
+    /** The stores that a reload has created, and that are waiting for their first readings. */
     private final Map<StoreKey, Running> coming = new ConcurrentHashMap<>();
 
     private final ScheduledExecutorService thread;
     private Map<StoreKey, StoreConfig> configured = Map.of();
 
     /**
-     * What stores are made with, and who is told of them.
+     * The services that are needed to build and publish stores.
      *
-     * @param stores what checks see
-     * @param sources makes what names the hosts
-     * @param thread on which time passes for the stores
-     * @param changed called after the stores that are served have changed
+     * @param stores the index in which checks find the stores
+     * @param sources creates the host discovery of a store
+     * @param thread runs the timers of the stores
+     * @param changed called after the set of served stores has changed
      */
     public record Parts(
             Stores stores,
@@ -83,10 +83,10 @@ public final class RunningStores implements AutoCloseable {
             Runnable changed) {}
 
     /**
-     * A store at work.
+     * A started store with its host discovery.
      *
-     * @param read completes when it may be served
-     * @param replaced what is known of the store until then, perhaps under another name; null for nothing
+     * @param read completes when the store may answer checks
+     * @param replaced the store from before the reload, perhaps under another name; null if there is none
      */
     private record Running(
             RunningStore store,
@@ -113,9 +113,9 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Serves these stores from now on; once.
+     * Builds and serves the configured stores. Call only once.
      *
-     * @throws IllegalArgumentException naming the store that cannot be served, and why
+     * @throws IllegalArgumentException if a store cannot be served; the message names the store and the reason
      */
     public synchronized void start(List<StoreConfig> stores) {
         configured = byKey(stores);
@@ -124,7 +124,7 @@ public final class RunningStores implements AutoCloseable {
         var _ = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Lets time pass for all stores. A bug in one must not stop the others. */
+    /** Runs the timers of all stores. A bug in one store must not stop the others. */
     private void tick() {
         Moment now = parts.shared().moments().now();
         for (Map<StoreKey, Running> stores : List.of(serving, coming)) {
@@ -140,10 +140,10 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Serves these stores instead of others: those that stay the same go on undisturbed, those that are gone end now, or as soon as no
-     * store requires them that is still to be replaced. Returns before new ones have been read.
+     * Applies a reloaded configuration. Unchanged stores keep running. A removed store is stopped as soon as no served
+     * store requires it. Returns before the new stores have their first readings.
      *
-     * @throws IllegalArgumentException naming the store that cannot be served, and why; nothing has changed then
+     * @throws IllegalArgumentException if a store cannot be served; nothing has changed in that case
      */
     public synchronized Event.ConfigurationReloaded replace(List<StoreConfig> stores) {
         List<RunningStore> made = build(stores.stream()
@@ -168,7 +168,7 @@ public final class RunningStores implements AutoCloseable {
         for (Running next : begun.values()) {
             var _ = next.read().thenRun(this::takeOverSoon);
         }
-        takeOverSoon(); // one that has waited for another store may no longer have to
+        takeOverSoon(); // a pending store may have been waiting for one that is now removed
         return changes(before, configured);
     }
 
@@ -199,14 +199,14 @@ public final class RunningStores implements AutoCloseable {
         return found != null && found.store().config().equals(config);
     }
 
-    /** Whether there were any. */
+    /** Moves the matching stores from the map to the list, and returns whether any store matched. */
     private static boolean remove(Map<StoreKey, Running> stores, Predicate<Running> which, List<Running> removed) {
         List<Running> found = stores.values().stream().filter(which).toList();
         stores.values().removeAll(found);
         return removed.addAll(found);
     }
 
-    /** None does anything yet. */
+    /** Creates and validates the stores, without starting any probe. */
     private List<RunningStore> build(List<StoreConfig> stores) {
         Moment now = parts.shared().moments().now();
         List<RunningStore> made = new ArrayList<>();
@@ -214,7 +214,8 @@ public final class RunningStores implements AutoCloseable {
             try {
                 LiveStore live = new LiveStore(store.spec(), parts.dormancy().of(store, now.nanos()));
                 made.add(new RunningStore(store, live, parts.shared()));
-                var _ = parts.sources().apply(store.source()); // refuses, for example, a file without a certificate
+                // validates the settings of host discovery, such as a certificate file
+                var _ = parts.sources().apply(store.source());
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("store " + store.spec().key() + ": " + e.getMessage(), e);
             }
@@ -222,7 +223,11 @@ public final class RunningStores implements AutoCloseable {
         return made;
     }
 
-    /** @param gone may be the same stores under other names */
+    /**
+     * Starts the probes and the host discovery of new stores.
+     *
+     * @param gone the removed stores; a new store may be one of these under a new name
+     */
     private Map<StoreKey, Running> begin(List<RunningStore> made, List<Running> gone) {
         Map<RunningStore, Running> replaced = new HashMap<>();
         for (RunningStore store : made) {
@@ -244,8 +249,8 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * How long the store that served before goes on at most. To know a lag within the threshold, freno has to watch the primary for as
-     * long as that lag.
+     * Returns for how long the old store keeps answering checks after a reload, at most. To prove that a lag is within
+     * the threshold, the new store must have probed the primary for as long as that lag.
      */
     static Duration readLimit(StoreConfig store) {
         double highest = store.spec().metrics().stream()
@@ -258,9 +263,10 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * The store that has left the configuration and had its hosts from the same place; null for none.
+     * Finds the store that was renamed to the given one: a removed store of the same type with the same host discovery.
+     * Returns null if there is none.
      *
-     * @param taken those that have a successor
+     * @param taken the old stores that already have a successor
      */
     private @Nullable Running renamed(StoreConfig store, List<Running> gone, Collection<Running> taken) {
         return Stream.concat(gone.stream(), serving.values().stream())
@@ -296,7 +302,7 @@ public final class RunningStores implements AutoCloseable {
         }
     }
 
-    /** Many stores may be read at once: they take over together. */
+    /** Starts serving all pending stores that are ready, in one step, and stops the stores that they replace. */
     private synchronized void takeOver() {
         List<Running> ready = new ArrayList<>();
         List<Running> gone = new ArrayList<>();
@@ -319,8 +325,8 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Once it is read, and all that it requires: until then the checks of a new pair would be refused. One that answers for names that are
-     * not configured does so until the next one can.
+     * Returns whether a pending store may answer checks: it and all stores that it requires have their first readings.
+     * A fallback store is replaced only when the new fallback of its type has its readings, too.
      */
     private boolean isReady(Running next) {
         Running present = serving.get(next.key());
@@ -334,7 +340,7 @@ public final class RunningStores implements AutoCloseable {
                         .allMatch(required -> required == null || isReady(required));
     }
 
-    /** Whether a store has left the configuration, and nothing that is served still needs it. */
+    /** Returns whether a store has left the configuration, and is no longer needed as a required or fallback store. */
     private boolean isOver(Running old) {
         if (configured.containsKey(old.key())) {
             return false;
@@ -373,7 +379,7 @@ public final class RunningStores implements AutoCloseable {
         gone.forEach(running -> running.store().stop());
     }
 
-    /** All that is known of a store, null if it is not served. */
+    /** Returns the report of a store; null if the store is not served. */
     public @Nullable StoreReport report(StoreKey store) {
         Running found = serving.get(store);
         if (found == null) {
@@ -394,12 +400,12 @@ public final class RunningStores implements AutoCloseable {
                 .requiring(required, stores.refusal(live), stores.unhealthyElsewhere(live, now.nanos()));
     }
 
-    /** Those that are served at present; any thread. */
+    /** Returns the stores that answer checks at present. Thread-safe. */
     public List<RunningStore> all() {
         return serving.values().stream().map(Running::store).toList();
     }
 
-    /** Ends all questions to servers. What is asked at present is not waited for. */
+    /** Stops all stores, without waiting for running probes. */
     @Override
     public synchronized void close() {
         var _ = thread.shutdownNow();

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks another program for a metric of a store, all the time: Prometheus, or whoever tells a number in JSON. No data is not zero. Runs on a
- * thread of its own.
+ * Polls an external metric of a store on its own thread, from Prometheus or from any URL that returns a number in JSON.
+ * Missing data is a failure, never zero.
  */
 final class Signal implements Runnable {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -47,7 +47,7 @@ final class Signal implements Runnable {
     private final Consumer<Map<InstanceKey, Reading>> told;
     private volatile boolean isOpen = true;
 
-    /** @param told takes a reading for each series, by its name */
+    /** @param told receives the reading of each series, by the name of the series */
     Signal(SignalSettings settings, HttpFetcher fetcher, Moments moments, Consumer<Map<InstanceKey, Reading>> told) {
         this.settings = settings;
         this.fetcher = fetcher;
@@ -55,7 +55,9 @@ final class Signal implements Runnable {
         this.told = told;
     }
 
-    /** Begins to ask for all metrics of a store that its servers do not know; {@code readings} is given the place of each. */
+    /**
+     * Starts a poller for each external metric of a store. The callback receives the metric's index and its readings.
+     */
     static List<Signal> startAll(
             StoreConfig store, RunningStore.Parts parts, BiConsumer<Integer, Map<InstanceKey, Reading>> readings) {
         List<Signal> started = new ArrayList<>();
@@ -129,7 +131,7 @@ final class Signal implements Runnable {
         return Map.of(settings.server(), new Failure(kind, detail, askedNanos));
     }
 
-    /** Of several with one name the worst counts. */
+    /** Converts a Prometheus query result into readings. If several series have the same name, the worst one counts. */
     private Map<InstanceKey, Reading> series(Fields data, long askedNanos) {
         List<?> result = data.list("result");
         String type = data.text("resultType");
@@ -160,7 +162,7 @@ final class Signal implements Runnable {
                 : one instanceof Failure ? one : other;
     }
 
-    /** The instance that it is about, else what its labels say. */
+    /** Names a Prometheus series by its {@code instance} label, or else by the values of its other labels. */
     private InstanceKey name(Fields labels) {
         String values = labels.keySet().stream()
                 .filter(label -> !label.equals("__name__"))
@@ -170,13 +172,13 @@ final class Signal implements Runnable {
             try {
                 return InstanceKey.parse(name, InstanceKey.NO_PORT);
             } catch (IllegalArgumentException noName) {
-                // The next one may be one.
+                // Not a valid host name, so try the next candidate.
             }
         }
         return settings.server();
     }
 
-    /** What a JSON pointer names; null if nothing is there. */
+    /** Returns the value at a JSON pointer; null if the document has no such value. */
     private static @Nullable Object at(@Nullable Object document, String pointer) {
         Object found = document;
         for (JsonPointer rest = JsonPointer.compile(pointer); !rest.matches(); rest = rest.tail()) {
@@ -195,7 +197,7 @@ final class Signal implements Runnable {
                     ? number.doubleValue()
                     : found instanceof String text ? Double.parseDouble(text) : value;
         } catch (NumberFormatException noNumber) {
-            // As if there were nothing.
+            // The value stays NaN, which is reported as missing data.
         }
         return Double.isFinite(value)
                 ? Reading.measured(value, askedNanos)

@@ -1,7 +1,7 @@
 /**
  * The running stores. {@link dev.freno.server.stores.RunningStore} owns all state of one store: its servers and their
- * roles, their readings, and which hosts count. That state has one lock, which is held whenever a part such as
- * {@code Servers} is used.
+ * roles, their readings, and which hosts count. The store's lock guards that state, including helpers such as
+ * {@code Servers}.
  *
  * <p>A reading takes this way: {@code probe} runs a query on a server, with the SQL of {@code mysql} or
  * {@code postgresql}. {@code topology} finds the server's primary, {@code lag} converts the two positions into seconds,

@@ -25,12 +25,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers checks from the live state.
+ * Answers checks from the latest state of the stores.
  *
- * <p>Thread-safe, provided that {@code chance} is. Takes no lock; costs a few hash look-ups.
+ * <p>Thread-safe if the random generator is. A check takes no lock, and costs a few hash lookups.
  */
 public final class Checker {
-    /** All bits set make {@code nextDouble} just less than 1, so that no rule refuses a share of the checks. */
+    /**
+     * A random generator that always draws just below 1, so that a throttle with a ratio below 1 never refuses the
+     * check.
+     */
     private static final RandomGenerator LET_THROUGH = () -> -1;
 
     private final Stores stores;
@@ -47,8 +50,8 @@ public final class Checker {
     }
 
     /**
-     * The check that a client gets an answer to: about the fallback where the store is not configured, and else the same. All other
-     * methods take what this one returns.
+     * Redirects a check to the fallback store if the requested store is not configured; otherwise returns it unchanged.
+     * All other methods expect a request that has been resolved in this way.
      */
     public CheckRequest resolved(CheckRequest request) {
         String fallback = stores.fallback(request.storeType());
@@ -59,15 +62,15 @@ public final class Checker {
                 : request.answeredBy(fallback);
     }
 
-    /** What {@link #resolved} would make by now of a check that it returned before a reload: the store may be configured since. */
+    /** Resolves a check's store again after a reload, because the requested store may be configured now. */
     CheckRequest resolvedAgain(CheckRequest check) {
         return resolved(check.answeredBy(check.askedName()));
     }
 
     /**
-     * Takes note that a client asks, and tells whether it has to wait for {@link #newReadings} before the check is decided:
-     * nobody has asked about the store for long, or with so low a threshold, so that its readings are too old. A check that no
-     * reading can change does not wait. To be called before {@link #check}; again does no harm.
+     * Records that a client has sent a check, and returns whether the check must first wait for {@link #newReadings}.
+     * That happens if the store was dormant or the check's threshold is unusually low, unless the check is refused
+     * anyway. Call before {@link #check}; repeated calls are harmless.
      */
     public boolean needsNewReadings(CheckRequest request) {
         LiveStore store = store(request);
@@ -81,12 +84,16 @@ public final class Checker {
         Moment now = moments.now();
         boolean must = store.needsNewReadings(request.threshold(), now.nanos());
         for (LiveStore other : others.values()) {
-            must |= other.needsNewReadings(null, now.nanos()); // each takes note that it is asked about
+            // no short circuit: the call also wakes each required store
+            must |= other.needsNewReadings(null, now.nanos());
         }
         return must && !isRefusedAnyway(request, store, now);
     }
 
-    /** Rules that refuse a share of the checks draw once, when the check is decided. */
+    /**
+     * Returns whether a check is refused whatever the readings are. A throttle with a ratio below 1 does not count,
+     * because its random draw happens only once, when the check is decided.
+     */
     private boolean isRefusedAnyway(CheckRequest request, LiveStore store, Moment now) {
         if (request.app().isEmpty() || (request.lowPriority() && store.isLowPriorityMarked(now.nanos()))) {
             return true;
@@ -96,8 +103,8 @@ public final class Checker {
     }
 
     /**
-     * Completes, without failure, when the check can be decided: on any thread, at once where it need not wait, and within
-     * {@link Dormancy#WAKE_LIMIT} and a little.
+     * Returns a stage that completes when the check's stores have new readings, or after a limit near
+     * {@link Dormancy#WAKE_LIMIT}. It never fails, and may complete on any thread.
      */
     public CompletionStage<Void> newReadings(CheckRequest request) {
         LiveStore store = store(request);
@@ -111,7 +118,7 @@ public final class Checker {
         return all;
     }
 
-    /** Takes note that a client wants to know the load of the store; once a second will do. */
+    /** Records that a client wants the store's load, so that probes become more frequent. Once a second is enough. */
     public void loadAsked(CheckRequest request, Moment now) {
         LiveStore store = store(request);
         if (store != null) {
@@ -120,23 +127,26 @@ public final class Checker {
         }
     }
 
-    /** The checks that wait until they are allowed. */
+    /** Returns the registry of checks that are waiting to be allowed. */
     public Waiting waiting() {
         return waiting;
     }
 
-    /** Whether the same check may be allowed a little later: also of a store that is configured, and not served yet. What never will be is not worth it. */
+    /**
+     * Returns whether a refused check may be allowed later, so that waiting is useful. That includes a store that is
+     * configured but not served yet.
+     */
     public boolean isWorthWaiting(CheckRequest request, Verdict verdict) {
         return Decision.isWorthWaiting(verdict)
                 && (request.allowsUnknownStore() || stores.state(request.storeType(), request.storeName()) != null);
     }
 
-    /** The store that is asked about, null if it is not served. */
+    /** Returns the store of a check; null if the store is not served. */
     public @Nullable LiveStore store(CheckRequest request) {
         return stores.find(request.storeType(), request.storeName());
     }
 
-    /** The store that is asked about, and then those that it requires; none if it is not served. */
+    /** Returns the store of a check, followed by the stores that it requires; empty if the store is not served. */
     List<LiveStore> storesOf(CheckRequest request) {
         LiveStore store = store(request);
         return store == null
@@ -146,7 +156,10 @@ public final class Checker {
                         .toList();
     }
 
-    /** The one draw of a check that may be decided more than once: rules that refuse a share of the checks see it each time. */
+    /**
+     * Returns a generator that repeats one random number, so that a waiting check gets the same result from a
+     * throttle's ratio each time it is decided.
+     */
     public RandomGenerator draw() {
         long drawn = chance.nextLong();
         return () -> drawn;
@@ -156,17 +169,17 @@ public final class Checker {
         return moments.now();
     }
 
-    /** Decides one check at this instant, and leaves the low-priority mark where the verdict calls for it. */
+    /** Decides a check now. A refusal can also block low-priority checks of the store for a while. */
     public Verdict check(CheckRequest request) {
         return check(request, now());
     }
 
-    /** Decides one check, and leaves the low-priority mark where the verdict calls for it. */
+    /** Decides a check at the given instant. A refusal can also block low-priority checks of the store for a while. */
     public Verdict check(CheckRequest request, Moment now) {
         return check(request, now, chance);
     }
 
-    /** The same with a {@link #draw} of its own. */
+    /** Decides a check with the given random generator, which a waiting check gets from {@link #draw}. */
     public Verdict check(CheckRequest request, Moment now, RandomGenerator draw) {
         LiveStore store = store(request);
         Evidence evidence = evidence(request, store, store == null ? null : store.state(), Map.of(), now);
@@ -177,7 +190,7 @@ public final class Checker {
         return verdict;
     }
 
-    /** Each store that is behind itself: checks of whatever requires it find the mark there. */
+    /** Blocks low-priority checks on each store that itself refused this check, including required stores. */
     private void mark(LiveStore store, CheckRequest request, Verdict verdict, Moment now) {
         if (Decision.marksLowPriority(request, verdict)) {
             store.markLowPriority(now.nanos());
@@ -190,17 +203,20 @@ public final class Checker {
         }
     }
 
-    /** What a check would find of each metric of a store, without leadership, rules, and the stores that it requires. Pure. */
+    /**
+     * Evaluates each metric of a store as a check would, ignoring leadership, rules and required stores. No side
+     * effects.
+     */
     public static Verdict.Measured verdict(StoreState store, Moment now) {
         Verdict.Measured all = verdict(store, Map.of(), Set.of(), now);
         return new Verdict.Measured(all.decisive().reason(), all.decisive(), all.findings());
     }
 
     /**
-     * What a check would find of a store, without leadership and rules. Pure.
+     * Evaluates a store as a check would, ignoring leadership and rules. No side effects.
      *
-     * @param required the stores that it requires, as {@link Stores#required} has them
-     * @param unhealthyElsewhere those of all these stores that another leader of the share domain finds unhealthy
+     * @param required the states of the stores that this store requires, from {@link Stores#required}
+     * @param unhealthyElsewhere the stores that another leader of the share domain reports as unhealthy
      */
     public static Verdict.Measured verdict(
             StoreState store, Map<StoreKey, StoreState> required, Set<StoreKey> unhealthyElsewhere, Moment now) {
@@ -210,7 +226,7 @@ public final class Checker {
                 others.put(name, new Evidence.RequiredStore(other, false, !unhealthyElsewhere.contains(name))));
         Evidence evidence =
                 new Evidence(true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
-        // Of a client: freno's own checks overlook the share domain.
+        // Use a client's write check, because internal checks ignore the share domain.
         CheckRequest check = CheckRequest.write(AppName.SELF_CHECK, key.type(), key.name());
         Verdict verdict = Decision.decide(check, evidence, LET_THROUGH);
         if (verdict instanceof Verdict.Measured measured) {
@@ -219,23 +235,26 @@ public final class Checker {
         throw new IllegalStateException("a check of a known store without rules was answered " + verdict.reason());
     }
 
-    /** The check by which freno itself learns how a store is. */
+    /** Returns the check request that freno uses internally to evaluate a store's health. */
     public static CheckRequest internalCheck(StoreKey store) {
         return internalCheck(store, null);
     }
 
-    /** @param threshold as in {@link CheckRequest} */
+    /** @param threshold a custom threshold for the first metric; null for the configured one */
     static CheckRequest internalCheck(StoreKey store, @Nullable Double threshold) {
         return new CheckRequest(
                 AppName.SELF_CHECK, store.type(), store.name(), threshold, false, false, CheckRequest.Origin.INTERNAL);
     }
 
-    /** Whether a store, with those that it requires, is fine by their own thresholds, whoever leads. */
+    /**
+     * Returns whether a store and the stores that it requires are within their thresholds, ignoring leadership and
+     * rules.
+     */
     public boolean isFine(LiveStore store, Moment now) {
         return isFine(internalCheck(store.key()), store, now);
     }
 
-    /** Whether a check would be allowed if there were no rules, even if another node leads. */
+    /** Returns whether a check would be allowed if there were no rules and this node were the leader. */
     public boolean isFine(CheckRequest check, LiveStore store, Moment now) {
         boolean isHealthyElsewhere = stores.isHealthyElsewhere(store.key(), now.nanos());
         Evidence evidence = new Evidence(
@@ -243,7 +262,7 @@ public final class Checker {
         return Decision.decide(check, evidence, LET_THROUGH).allows();
     }
 
-    /** After how many seconds the client had best ask again; 0 where it is allowed. */
+    /** Returns the number of seconds after which the client should retry a refused check; 0 if the check is allowed. */
     public int retryAfter(CheckRequest request, Verdict verdict, Moment now) {
         if (verdict.allows()) {
             return 0;
@@ -257,10 +276,11 @@ public final class Checker {
     }
 
     /**
-     * Says what a check would be answered, without a trace: no draw, no mark, and no dormant store wakes up.
+     * Explains how a check would be answered, without side effects: no random draw, no blocking of low-priority checks,
+     * and no waking of a dormant store.
      *
-     * @param state the store as it is to be explained, null where it is not served
-     * @param required the same for those that it requires; of any that is missing, the newest state counts
+     * @param state the state of the store to explain; null to use the latest state
+     * @param required the states of the required stores; the latest state is used for any that is missing
      */
     public Explained explain(
             CheckRequest request, @Nullable StoreState state, Map<StoreKey, StoreState> required, Moment now) {
@@ -301,11 +321,11 @@ public final class Checker {
     }
 
     /**
-     * What a check would be answered, and what that rests on. Nobody was told, counted or held back by it.
+     * The answer that a check would get, with the evidence behind it.
      *
-     * @param verdict the answer; where a rule refuses a share of the checks, to one that it lets through
-     * @param rule the throttle that governs the app on the store, null for none
-     * @param exemption the one that does, null for none
+     * @param verdict the answer, assuming that the check passes a throttle with a ratio below 1
+     * @param rule the throttle that applies to the app on the store; null if there is none
+     * @param exemption the exemption that applies to the app on the store; null if there is none
      */
     public record Explained(
             CheckRequest request,
@@ -313,7 +333,7 @@ public final class Checker {
             Verdict verdict,
             @Nullable Throttle rule,
             @Nullable Exemption exemption) {
-        /** Whether some of such checks are refused by the rule, and some are not. */
+        /** Returns whether the throttle refuses only a random share of such checks. */
         public boolean isDrawn() {
             return rule != null && rule.ratio() > 0 && rule.ratio() < 1;
         }

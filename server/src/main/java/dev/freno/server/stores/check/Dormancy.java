@@ -8,39 +8,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which stores of a node may become dormant, that is, have their hosts asked slowly while nobody asks about them.
+ * The node's settings for dormant stores, whose hosts are probed slowly because no client sends checks.
  *
- * @param after for how long nobody has asked
- * @param wakeLimit how long the checks that wake a store wait at most
- * @param sharesHealth whether other leaders look at the health of the stores: then none is dormant, since between two slow probes
- *     they would take it for unhealthy
+ * @param after the time without checks after which a store becomes dormant
+ * @param wakeLimit the longest wait of a check that wakes a store
+ * @param sharesHealth whether the leaders of a share domain read this node's store health. Then no store becomes
+ *     dormant, because it would appear unhealthy between two slow probes
  */
 public record Dormancy(Duration after, Duration wakeLimit, boolean sharesHealth) {
-    /** For how long nobody asks about a store that is dormant. */
+    /** The time without checks after which a store becomes dormant. */
     public static final Duration AFTER = Duration.ofSeconds(60);
 
     /**
-     * How long a check waits at most. Hosts answer within milliseconds, and a new connection takes a few round trips; clients
-     * give up after half a second or more, and a node that passes a check on after a second.
+     * The longest wait of a check that wakes a dormant store. It allows for a new database connection, and is below the
+     * timeouts of clients (half a second or more) and of forwarding nodes (one second).
      */
     public static final Duration WAKE_LIMIT = Duration.ofMillis(400);
 
     private static final Logger LOG = LoggerFactory.getLogger(Dormancy.class);
 
-    /** Of a running node that does not share the health of its stores. */
+    /** The dormancy settings of a node without a share domain. */
     public static final Dormancy DEFAULT = new Dormancy(AFTER, WAKE_LIMIT, false);
 
-    /** The same on a node that does, or does not. */
+    /** Returns a copy of these settings for a node with or without a share domain. */
     public Dormancy sharingHealth(boolean shares) {
         return new Dormancy(after, wakeLimit, shares);
     }
 
-    /** For a store of which nothing is known yet. */
+    /** Creates the tracker of checks and dormancy for a new store. */
     public FreshReadings of(StoreConfig store, long nowNanos) {
         if (sharesHealth || !sleeps(store)) {
             return new FreshReadings();
         }
-        // A check that waited for longer than values are fresh would find the first ones stale when the last one comes.
+        // If a check waited longer than readings stay fresh, the first readings would be stale when the last arrives.
         long fresh = store.spec().metrics().stream()
                 .mapToLong(MetricSpec::freshnessNanos)
                 .min()
@@ -49,12 +49,12 @@ public record Dormancy(Duration after, Duration wakeLimit, boolean sharesHealth)
         return new FreshReadings(after, limit, nowNanos);
     }
 
-    /** Whether the hosts of a store may be asked rarely while nobody asks about it. */
+    /** Returns whether a store can become dormant, which requires a dormant probe interval above the normal one. */
     public static boolean sleeps(StoreConfig store) {
         return store.probe().dormant().compareTo(store.probe().interval()) > 0;
     }
 
-    /** Says what an operator may not expect of dormant stores. */
+    /** Logs a warning if {@code DormantProbeMillis} is set but has no effect because of a share domain. */
     public void warn(NodeConfig config) {
         if (config.stores().stream().noneMatch(Dormancy::sleeps)) {
             return;

@@ -13,42 +13,44 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How closely clients look at a store, and the checks that wait for newer readings. Hosts are asked no more often than the checks need.
- * So readings can be too old for a check although nothing is wrong:
+ * Tracks the checks of a store, and makes a check wait for newer readings if necessary. Hosts are probed only as often
+ * as checks require, so readings of a healthy store can be too old in three cases:
  *
  * <ul>
- *   <li>nobody has asked about the store for a while, and it is dormant: all checks wait;
- *   <li>this node has just begun to lead, and asked the hosts rarely before: a check waits unless the old readings prove its answer;
- *   <li>a read check brings a lower threshold than others did lately: it waits unless they prove that it is kept.
+ *   <li>The store is dormant. All checks wait.
+ *   <li>This node has just become the leader. A check waits unless the old readings prove its answer.
+ *   <li>A read check has a lower threshold than recent ones. It waits unless the readings prove that threshold.
  * </ul>
  *
- * <p>All hosts are then asked once for all who wait, and these go on when every host has been read, or the limit is over. Waiting never
- * decides a verdict: readings have their deadlines here as everywhere.
+ * <p>All hosts are then probed once for all waiting checks, which continue when every host has answered or the time
+ * limit has passed. Waiting never decides a verdict: readings expire as usual.
  *
- * <p>Checks come on any thread; an awake store costs them a few volatile reads. What says "with the lock" is called with the store's.
+ * <p>Checks call this class on any thread, at the cost of a few volatile reads. Some methods require the store's lock.
  */
 public final class FreshReadings implements Schedule.Demand {
-    /** For how long a threshold counts that nobody asks with any more. */
+    /** For how long a check's custom threshold affects the probe rate after its last use. */
     static final Duration KEPT = Duration.ofMinutes(1);
 
-    /** For how long a job counts that wants to know the load. */
+    /** For how long a request for the store's load keeps the probe rate high. */
     private static final Duration LOAD_KEPT = Duration.ofSeconds(10);
 
-    /** How long a read check waits for a proof of its threshold: hosts answer within milliseconds. */
+    /** The longest time that a read check with a low threshold waits for newer readings. */
     static final Duration LIMIT = Duration.ofMillis(100);
 
-    /** How many checks of a store wait at most; what is more is decided at once. */
+    /** The most checks of a store that wait for newer readings. Further checks are decided at once. */
     static final int MAX_WAITING = 10_000;
 
-    /** How exactly it is remembered when a store was asked about: a write for each check would cost more than the check. */
+    /**
+     * The time of a store's last check is updated only this often, because a volatile write per check is too costly.
+     */
     private static final long NOTE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Of a renewal that has not begun: no reading is as late. */
+    /** The start time of a round of probes that has not begun, which is later than any reading. */
     private static final long NOT_YET = Long.MAX_VALUE;
 
     private static final CompletionStage<Void> NOW = CompletableFuture.completedStage(null);
 
-    /** Which checks wait, besides read checks whose own threshold needs newer readings. */
+    /** Selects which checks wait for a round of probes. */
     private enum Waits {
         THOSE_WITH_A_THRESHOLD,
         THOSE_WITHOUT_PROOF,
@@ -56,9 +58,9 @@ public final class FreshReadings implements Schedule.Demand {
     }
 
     /**
-     * All hosts are asked again.
+     * One extra round of probes of all hosts, for which checks can wait.
      *
-     * @param sinceNanos readings count from this instant on; {@link #NOT_YET} if nobody has asked for them
+     * @param sinceNanos only readings from this instant on count; {@link #NOT_YET} if the round has not begun
      */
     private record Renewal(
             Waits who, long sinceNanos, long limitNanos, CompletableFuture<Void> done, AtomicInteger waiting) {
@@ -75,11 +77,11 @@ public final class FreshReadings implements Schedule.Demand {
         }
     }
 
-    /** Null for a store that is never dormant. */
+    /** The time without checks after which the store becomes dormant; null if it never does. */
     private final @Nullable Duration dormantAfter;
 
     private final Duration wakeLimit;
-    /** The latest one; null on a node that leads from its start. */
+    /** The latest extra round of probes; null if there has been none. */
     private final AtomicReference<@Nullable Renewal> latest = new AtomicReference<>();
 
     private volatile long askedNanos;
@@ -88,13 +90,13 @@ public final class FreshReadings implements Schedule.Demand {
     private volatile Runnable alarm = () -> {};
 
     /**
-     * The lowest threshold.
+     * The lowest custom threshold among recent checks.
      *
-     * @param sinceNanos when it was first asked with
-     * @param atNanos when it was last; kept up to date now and then only
+     * @param sinceNanos when a check first used the threshold
+     * @param atNanos when a check last used the threshold; updated only occasionally
      */
     private record AskedThreshold(double threshold, long sinceNanos, long atNanos) {
-        /** Whether readings may be from a time in which the lag had to be known less exactly. */
+        /** Returns whether the threshold is so new that the readings may date from a slower probe rate. */
         boolean isNew(long nowNanos) {
             return nowNanos - sinceNanos < LIMIT.toNanos();
         }
@@ -108,16 +110,16 @@ public final class FreshReadings implements Schedule.Demand {
         }
     }
 
-    /** Of a store that is never dormant. */
+    /** Creates the tracker for a store that never becomes dormant. */
     public FreshReadings() {
         this(null, Dormancy.WAKE_LIMIT, 0);
     }
 
     /**
-     * Of a store that counts as asked about at this instant.
+     * Creates the tracker for a store that is awake at the given instant.
      *
-     * @param dormantAfter for how long nobody has asked about a store that is dormant, null for never
-     * @param wakeLimit how long its checks wait then at most
+     * @param dormantAfter the time without checks after which the store becomes dormant; null for never
+     * @param wakeLimit the longest wait of a check that wakes the store
      */
     public FreshReadings(@Nullable Duration dormantAfter, Duration wakeLimit, long nowNanos) {
         this.dormantAfter = dormantAfter;
@@ -125,20 +127,22 @@ public final class FreshReadings implements Schedule.Demand {
         this.askedNanos = nowNanos;
     }
 
-    /** Who is told, on the thread of the check, that all hosts are to be asked now; before there are checks. */
+    /**
+     * Sets the callback that triggers a probe of all hosts. It runs on the check's thread. Call before the first check.
+     */
     public void onAlarm(Runnable told) {
         alarm = told;
     }
 
-    /** Whether {@link #needsNewReadings} has to be asked at all; cheap. Any thread. */
+    /** Returns whether {@link #needsNewReadings} must be called for a check at all. Cheap and thread-safe. */
     boolean mayHaveToWait(@Nullable Double threshold) {
         return dormantAfter != null || threshold != null || isForAll();
     }
 
     /**
-     * A client asks: whether the check has to wait for {@link #newReadings} before it is decided. Any thread.
+     * Records a check, and returns whether it must wait for {@link #newReadings} before it is decided. Thread-safe.
      *
-     * @param threshold the check's own; null for those of the store
+     * @param threshold the check's custom threshold; null for the store's thresholds
      */
     boolean needsNewReadings(@Nullable Double threshold, StoreState state, long nowNanos) {
         if (nowNanos - askedNanos >= noteNanos()) {
@@ -163,14 +167,16 @@ public final class FreshReadings implements Schedule.Demand {
         return threshold != null
                 && state.aggregates().getFirst() instanceof Aggregate.Collected first
                 && nowNanos <= first.staleAfterNanos()
-                // No reading proves anything for longer than a moment where the metric is no age.
+                // Only a lag has an oldest reading that bounds its growth. Other metrics do not wait.
                 && first.oldest() != null
                 && first.oldest().atMost(nowNanos) > threshold
                 && (first.value() <= threshold || lowest.isNew(nowNanos))
                 && awaitsNewer(last, nowNanos);
     }
 
-    /** Asks all hosts again unless that was done a moment ago. Returns whether the check should wait for what they say. */
+    /**
+     * Triggers a probe of all hosts unless one began a moment ago, and returns whether the check should wait for it.
+     */
     private boolean awaitsNewer(@Nullable Renewal last, long nowNanos) {
         if (last != null && nowNanos - last.sinceNanos() < LIMIT.toNanos()) {
             return last.isUnderWay();
@@ -190,13 +196,13 @@ public final class FreshReadings implements Schedule.Demand {
         }
     }
 
-    /** Whether this call has begun it, and no other thread. */
+    /** Starts a round of probes, and returns false if another thread started one first. */
     private boolean begin(@Nullable Renewal last, Waits who, Duration limit, long nowNanos) {
         Renewal begun = new Renewal(who, nowNanos, limit);
         if (!latest.compareAndSet(last, begun)) {
             return false;
         }
-        // The limit holds also while the store's thread stands still.
+        // This timeout releases the waiting checks even if the store's timer thread stalls.
         var _ = begun.done().completeOnTimeout(null, 2 * limit.toNanos(), TimeUnit.NANOSECONDS);
         if (last != null) {
             var _ = begun.done().thenRun(() -> last.done().complete(null));
@@ -204,7 +210,10 @@ public final class FreshReadings implements Schedule.Demand {
         return true;
     }
 
-    /** Completes, without failure, when all hosts have been read, or the limit is over; at once where nothing is awaited. */
+    /**
+     * Returns a stage that completes when all hosts have new readings, or at the time limit. It never fails, and is
+     * already complete if no round of probes is pending.
+     */
     public CompletionStage<Void> newReadings() {
         Renewal last = latest.get();
         if (last == null || !last.isUnderWay() || last.waiting().getAndIncrement() >= MAX_WAITING) {
@@ -215,7 +224,10 @@ public final class FreshReadings implements Schedule.Demand {
                 : last.done().minimalCompletionStage();
     }
 
-    /** Lets those go who wait, if all hosts have been read since, or the limit is over. Cheap while there are none. With the lock. */
+    /**
+     * Releases the waiting checks if all hosts have new readings or the time limit has passed. Requires the store's
+     * lock.
+     */
     void settle(LongPredicate isReadSince, long nowNanos) {
         Renewal last = latest.get();
         if (last != null && last.isUnderWay() && last.sinceNanos() != NOT_YET) {
@@ -226,7 +238,7 @@ public final class FreshReadings implements Schedule.Demand {
         }
     }
 
-    /** From now on checks are answered from readings of a time in which hosts were asked rarely. With the lock. */
+    /** Makes checks wait for new readings on a new leader, which probed slowly until now. Requires the store's lock. */
     public void leadershipBegins(long nowNanos) {
         askedNanos = nowNanos;
         boolean begun = false;
@@ -237,7 +249,10 @@ public final class FreshReadings implements Schedule.Demand {
         }
     }
 
-    /** From now on hosts are asked rarely. The group may know that this node leads again before the store is told. With the lock. */
+    /**
+     * Records that this node is a follower and probes slowly. Checks are set to wait already, because they may see
+     * regained leadership before the store does. Requires the store's lock.
+     */
     public void leadershipEnds() {
         Renewal last = latest.get();
         if (last == null || !last.isDormant()) {
@@ -248,9 +263,11 @@ public final class FreshReadings implements Schedule.Demand {
         }
     }
 
-    /** Lets time pass: whether the store has just become dormant. With the lock. */
+    /**
+     * Makes the store dormant if no check has come for long enough, and returns true if so. Requires the store's lock.
+     */
     public boolean fallAsleep(long nowNanos) {
-        // What was asked since the last note is not known, so that a busy store is never taken for a quiet one.
+        // The time of the last check is approximate. Add that margin, so that a busy store never becomes dormant.
         if (dormantAfter == null || nowNanos - askedNanos < dormantAfter.toNanos() + noteNanos()) {
             return false;
         }
@@ -260,7 +277,7 @@ public final class FreshReadings implements Schedule.Demand {
             return false;
         }
         if (last != null) {
-            last.done().complete(null); // else nothing would let those go who wait for this node to lead
+            last.done().complete(null); // releases the checks that were waiting for this node to become the leader
         }
         return true;
     }
@@ -269,25 +286,27 @@ public final class FreshReadings implements Schedule.Demand {
         return dormantAfter == null ? NOTE_NANOS : Math.min(NOTE_NANOS, dormantAfter.toNanos() / 4);
     }
 
-    /** Whether hosts are asked slowly because nobody asks about the store; any thread. */
+    /** Returns whether the store is dormant, so that its hosts are probed slowly. Thread-safe. */
     public boolean isDormant() {
         Renewal last = latest.get();
         return last != null && last.isDormant();
     }
 
-    /** Whether hosts are being asked for checks that wait; any thread. */
+    /** Returns whether an extra round of probes is running for waiting checks. Thread-safe. */
     public boolean isUnderWay() {
         Renewal last = latest.get();
         return last != null && last.isUnderWay() && last.sinceNanos() != NOT_YET;
     }
 
-    /** Whether readings may be too old for checks by the store's own thresholds, since hosts were asked rarely; any thread. */
+    /**
+     * Returns whether slow probing may have left the readings too old even for the store's own thresholds. Thread-safe.
+     */
     public boolean isForAll() {
         Renewal last = latest.get();
         return last != null && last.who() != Waits.THOSE_WITH_A_THRESHOLD && last.isUnderWay();
     }
 
-    /** A client wants to know the load; to be told again for as long as it does, once a second will do. */
+    /** Records that a client wants the store's load. Repeat while the client does; once a second is enough. */
     public void loadAsked(long nowNanos) {
         loadAskedNanos = nowNanos;
     }

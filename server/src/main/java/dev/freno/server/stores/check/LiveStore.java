@@ -27,10 +27,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live state of one store. A new reading is visible to checks when {@link #accept} returns.
+ * The state of one store as checks see it. A new reading is visible to checks when {@link #accept} returns.
  *
- * <p>Methods that change hosts, statuses or readings, or tell of them, are called with the store's lock held. The state
- * and the low-priority mark may be used from any thread.
+ * <p>Methods that read or change hosts, statuses or readings require the store's lock. The published state and the
+ * low-priority mark may be used from any thread.
  */
 public final class LiveStore {
     private final StoreSpec spec;
@@ -43,15 +43,15 @@ public final class LiveStore {
     private final Set<Runnable> watchers = new CopyOnWriteArraySet<>();
     private final FreshReadings readings;
     private final @Nullable Recovery recovery;
-    /** Whether more changes follow that checks are to see together with the last one. */
+    /** Whether a batch of changes is in progress, which checks must see only as a whole. */
     private boolean isChanging;
 
-    /** Of a store that is never dormant, and of which nothing is known yet. */
+    /** Creates the state of a store that has no readings yet and never becomes dormant. */
     public LiveStore(StoreSpec spec) {
         this(spec, new FreshReadings());
     }
 
-    /** Of a store of which nothing is known yet. */
+    /** Creates the state of a store that has no readings yet. */
     public LiveStore(StoreSpec spec, FreshReadings readings) {
         this.spec = spec;
         this.readings = readings;
@@ -67,63 +67,65 @@ public final class LiveStore {
         return spec.key();
     }
 
-    /** Whether its hosts are asked slowly at present, because nobody asks about it; any thread. */
+    /** Returns whether the store's hosts are probed slowly because no client sends checks. Thread-safe. */
     public boolean isDormant() {
         return readings.isDormant();
     }
 
-    /** The newest state; any thread. */
+    /** Returns the store's latest published state. Thread-safe. */
     public StoreState state() {
         return state;
     }
 
-    /** From now on this one is called after each new state; it must be quick. Any thread. */
+    /** Adds a callback that runs each time the store publishes a new state. It must be quick. Thread-safe. */
     public void watch(Runnable watcher) {
         watchers.add(watcher);
     }
 
-    /** It is no longer called, but for the state that comes just then. Any thread. */
+    /** Removes a callback for new states. A publication in progress may still call it once. Thread-safe. */
     public void unwatch(Runnable watcher) {
         watchers.remove(watcher);
     }
 
-    /** What checks may have to wait for; any thread. */
+    /** Returns the tracker that makes checks wait for newer readings. Thread-safe. */
     public FreshReadings readings() {
         return readings;
     }
 
-    /** A client asks: whether the check has to wait for newer {@link #readings} before it is decided. Any thread. */
+    /** Records a check, and returns whether it must wait for newer readings before it is decided. Thread-safe. */
     public boolean needsNewReadings(@Nullable Double threshold, long nowNanos) {
         return readings.needsNewReadings(threshold, state, nowNanos);
     }
 
-    /** Whether low-priority checks are held back at this instant; any thread. */
+    /** Returns whether low-priority checks of the store are refused at the given instant. Thread-safe. */
     public boolean isLowPriorityMarked(long nowNanos) {
         return nowNanos < lowPriorityUntilNanos;
     }
 
-    /** Holds low-priority checks back for a while from now on; any thread. */
+    /** Refuses low-priority checks of the store for a short time from now. Thread-safe. */
     public void markLowPriority(long nowNanos) {
         lowPriorityUntilNanos = nowNanos + Decision.LOW_PRIORITY_MARK_NANOS;
     }
 
-    /** Publishes since when the store refuses writes by its own thresholds, whatever it requires; with the lock. */
+    /** Publishes since when the store has refused writes, ignoring required stores. Requires the store's lock. */
     public void refuses(Refusal latest) {
         refusal = latest;
     }
 
-    /** Since when it refuses writes; any thread. */
+    /** Returns since when the store has refused writes. Thread-safe. */
     public Refusal refusal() {
         return refusal;
     }
 
-    /** For how long it has refused writes without a break; 0 where it allows them. Any thread. */
+    /** Returns for how long the store has refused writes without a break; 0 if it allows them. Thread-safe. */
     public long refusedNanos(long nowNanos) {
         long since = refusal.unbrokenSinceNanos();
         return since == Refusal.NEVER ? 0 : Math.max(0, nowNanos - since);
     }
 
-    /** Goes on with what is known of the store that it takes the place of, and of its hosts; with the locks of both. */
+    /**
+     * Inherits the refusal, recovery and grace periods of the store from before a reload. Requires both stores' locks.
+     */
     public void succeed(LiveStore before) {
         lowPriorityUntilNanos = before.lowPriorityUntilNanos;
         refusal = before.refusal;
@@ -135,22 +137,21 @@ public final class LiveStore {
     }
 
     /**
-     * Whether all is known that can be: its hosts, whether each of them counts, and a reading of each that does, be it
-     * a failure. With the lock.
+     * Returns whether the hosts are known, and each counted host has a value or a failure. Requires the store's lock.
      */
     public boolean isRead() {
         return metrics.stream().allMatch(MetricState::isRead);
     }
 
-    /** The inventory now holds exactly these hosts: others are forgotten with their readings, new ones join. */
+    /** Replaces the hosts of all metrics. Removed hosts are forgotten, together with their readings. */
     public void hostsChanged(Collection<InstanceKey> hosts, Moment now) {
         hostsChanged(metric -> hosts, null, now);
     }
 
     /**
-     * The same where not all metrics are asked of the same hosts.
+     * Replaces the hosts, which may differ from metric to metric.
      *
-     * @param readOnly the primary, if it takes no writes; null else
+     * @param readOnly the primary if it is read-only; otherwise null
      */
     public void hostsChanged(
             Function<MetricSpec, Collection<InstanceKey>> hosts, @Nullable InstanceKey readOnly, Moment now) {
@@ -159,14 +160,14 @@ public final class LiveStore {
         publish();
     }
 
-    /** Which hosts count may have changed, by rules or host checks. */
+    /** Re-evaluates which hosts count, after a change of skip rules, roles or HTTP check results. */
     public void statusesChanged(BiFunction<MetricSpec, InstanceKey, HostStatus> latest, Moment now) {
         statuses = latest;
         metrics.forEach(metric -> metric.statusesChanged(latest, now.nanos()));
         publish();
     }
 
-    /** Checks see all of these changes together. */
+    /** Runs several changes, and publishes them to checks as one new state. */
     public void together(Runnable changes, Moment now) {
         isChanging = true;
         try {
@@ -178,14 +179,14 @@ public final class LiveStore {
         letWaitingChecksGo(now);
     }
 
-    /** Its hosts are asked this rarely from now on, until checks need them more often. */
+    /** Records the slow probe interval of a follower or a dormant store, which makes measured lags look longer. */
     public void askedEvery(Duration interval) {
         if (recovery != null) {
             recovery.askedEvery(interval);
         }
     }
 
-    /** A new reading of a metric; one of a host that has left is dropped. */
+    /** Records a host's new reading of a metric. A reading from a host that has left the store is dropped. */
     public void accept(InstanceKey host, int metric, Reading reading, Moment now) {
         if (metrics.get(metric).accept(host, reading, now.nanos())) {
             publish();
@@ -193,23 +194,20 @@ public final class LiveStore {
         letWaitingChecksGo(now);
     }
 
-    /** Whether the newest reading of a host is a value; with the lock. */
+    /** Returns whether a host's latest reading is a value rather than a failure. Requires the store's lock. */
     public boolean hasValue(InstanceKey host, int metric) {
         return metrics.get(metric).hasValue(host);
     }
 
-    /**
-     * Lets time pass: aggregates that rest on readings past their deadline are made again. Cheap when there are none.
-     */
+    /** Recomputes the aggregates whose readings have expired. Cheap if there are none. */
     public void review(Moment now) {
         publishIfAny(metric -> metric.review(now.nanos()));
         letWaitingChecksGo(now);
     }
 
     /**
-     * When {@link #review} has something to do if nothing else happens before, monotonic nanoseconds:
-     * {@link Long#MAX_VALUE} for never, {@link Long#MIN_VALUE} for all the time, as while a wake goes on. Cheap; with
-     * the lock.
+     * Returns when {@link #review} is next needed, in monotonic nanoseconds: {@link Long#MAX_VALUE} for never, and
+     * {@link Long#MIN_VALUE} while checks wait for a round of probes. Requires the store's lock.
      */
     public long reviewAtNanos() {
         if (readings.isUnderWay()) {
@@ -229,11 +227,11 @@ public final class LiveStore {
         readings.settle(
                 sinceNanos -> {
                     boolean areRead = metrics.stream()
-                            // Other programs are not asked any sooner for it.
+                            // External metrics are polled at a fixed rate, so checks do not wait for them.
                             .filter(metric -> metric.spec().ask() != Ask.ELSEWHERE)
                             .allMatch(metric -> metric.isReadSince(sinceNanos));
                     if (areRead) {
-                        // What all hosts have answered decides the checks that waited for it.
+                        // Bring the aggregates up to date, so that the waiting checks see all new readings.
                         publishIfAny(metric -> metric.catchUp(now.nanos()));
                     }
                     return areRead;
@@ -241,7 +239,7 @@ public final class LiveStore {
                 now.nanos());
     }
 
-    /** Does this to all metrics, and publishes what any of them has made anew. */
+    /** Applies an update to every metric, and publishes a new state if any update returns true. */
     private void publishIfAny(Predicate<MetricState> makesAnew) {
         boolean changed = false;
         for (MetricState metric : metrics) {
@@ -252,22 +250,22 @@ public final class LiveStore {
         }
     }
 
-    /** What is known of each host for one metric, in the order of hosts; with the lock. */
+    /** Returns each host's reading of one metric, sorted by host. Requires the store's lock. */
     public List<HostReading> hosts(int metric) {
         return metrics.get(metric).hosts();
     }
 
-    /** The same for all metrics, in their order. */
+    /** Returns the hosts' readings of all metrics, in the order of the metrics. Requires the store's lock. */
     public List<List<HostReading>> hosts() {
         return metrics.stream().map(MetricState::hosts).toList();
     }
 
-    /** The state and what it was made of; with the lock. */
+    /** Returns a report with the store's state and the readings behind it. Requires the store's lock. */
     public StoreReport report(InventoryState inventory) {
         return report(inventory, hosts(), List.of(), null);
     }
 
-    /** The same with what others know: see {@link StoreReport}. */
+    /** Returns a report of the store with details from the caller, which {@link StoreReport} describes. */
     public StoreReport report(
             InventoryState inventory,
             List<List<HostReading>> hosts,

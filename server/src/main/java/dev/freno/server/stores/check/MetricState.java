@@ -27,31 +27,36 @@ import org.jspecify.annotations.Nullable;
 /**
  * The readings of one metric on the hosts of one store, and their aggregate. Guarded by the store's lock.
  *
- * <p>Until the inventory is known for the first time the aggregate is "not collected yet", since no host proves
- * nothing before somebody has said which hosts there are. The same until each of these first hosts has a reading, or had the time for
- * one: the one that is behind may be the last to answer. Hosts that join later are left out until then.
+ * <p>The aggregate is "not collected yet" until host discovery has first reported, and each of those first hosts has a
+ * reading or has timed out: the host that lags may be the last to answer. A host that joins later is left out until its
+ * first reading.
  */
 final class MetricState {
-    /** To be exact for its own sake may take some hundredths of the time: a look at one of thousands of hosts takes up to 100 ns. */
+    /**
+     * The pause per host between optional full aggregations. A host costs up to 100 ns, so these take a few percent of
+     * the time.
+     */
     private static final long LOOK_NANOS_PER_HOST = 4_000;
 
-    /** Of more hosts, one that fails must not make each reading of the others dearer. */
+    /**
+     * Above this number of hosts, one failing host does not force a full aggregation after every reading of the others.
+     */
     private static final int FEW = 100;
 
     private final MetricSpec metric;
     private final IgnoreRules ignore;
     private final JoinGrace grace;
     private final Map<InstanceKey, HostReading> hosts = new HashMap<>();
-    /** When all hosts were last looked at. */
+    /** When the aggregate was last computed from all hosts. */
     private long lookedNanos;
 
     private boolean inventoryKnown;
     private boolean hasBegun;
-    /** Whether hosts count that {@linkplain #mayStandIn stand in} for others. */
+    /** Whether the aggregate uses hosts that are normally left out, because no other host has a value. */
     private boolean isStoodIn;
 
     private Aggregation aggregation = new Aggregation(Aggregate.NOT_COLLECTED, Long.MAX_VALUE);
-    /** When all hosts may be looked at again only to be exact. */
+    /** The earliest instant for a full aggregation that only serves to make the value exact. */
     private long nextLookNanos = Long.MIN_VALUE;
 
     MetricState(MetricSpec metric, StoreSpec store) {
@@ -74,9 +79,9 @@ final class MetricState {
     }
 
     /**
-     * Whether a host that is left out counts after all while no other one has a value. A primary is behind nobody, which says something
-     * only if nobody else can be behind. And a host that is skipped or ignored because of its lag may be the only one of which another
-     * program knows a metric.
+     * Returns whether an excluded host counts while no other host has a value. That applies to a primary, whose lag of
+     * 0 matters only without replicas, and to a skipped or ignored host, which may be the only series of an external
+     * metric.
      */
     private boolean mayStandIn(HostReading host) {
         return switch (host.status()) {
@@ -121,7 +126,10 @@ final class MetricState {
         aggregate(nowNanos);
     }
 
-    /** A host that was left out, and is not new, must not count as well only because nothing is known of it yet. */
+    /**
+     * Changes a host's status. A host that counts again but has no reading gets a failure, so that it cannot pass as
+     * healthy.
+     */
     private HostReading withStatus(HostReading host, HostStatus latest, long nowNanos) {
         boolean isBack = hasBegun
                 && host.reading() == null
@@ -134,7 +142,7 @@ final class MetricState {
                 : after;
     }
 
-    /** A new reading; whether the aggregate may be another one than before. */
+    /** Records a host's new reading, and returns whether the aggregate may have changed. */
     boolean accept(InstanceKey host, Reading reading, long nowNanos) {
         HostReading before = hosts.get(host);
         if (before == null) {
@@ -147,7 +155,7 @@ final class MetricState {
                 aggregation, before, after, ignore, metric.freshnessNanos(), nextLookNanos, nowNanos);
         boolean mayLook = nowNanos >= nextLookNanos;
         if (advanced == null && !mayLook && hosts.size() > FEW && !(was instanceof Aggregate.Collected)) {
-            // It refuses, and does so for a moment longer.
+            // The aggregate already refuses checks, so it is safe to keep it until the next full aggregation.
             aggregation = new Aggregation(was, aggregation.reviewAtNanos(), false);
         } else if (advanced == null || (!advanced.exact() && mayLook)) {
             aggregate(nowNanos);
@@ -158,7 +166,7 @@ final class MetricState {
         return !aggregate().equals(was);
     }
 
-    /** Looks at all hosts now if that was put off; whether it was. */
+    /** Runs a postponed full aggregation now, and returns whether one was pending. */
     boolean catchUp(long nowNanos) {
         if (aggregation.exact()) {
             return false;
@@ -172,7 +180,9 @@ final class MetricState {
         return known != null && known.reading() instanceof Reading.Value;
     }
 
-    /** Whether each host that counts, or will, has a value or a failure of this instant or later. */
+    /**
+     * Returns whether each host that counts, or may stand in, has a value or a failure from the given instant or later.
+     */
     boolean isReadSince(long nanos) {
         return hosts.values().stream()
                 .filter(host -> host.status() == HostStatus.COUNTED || mayStandIn(host))
@@ -183,7 +193,7 @@ final class MetricState {
                 });
     }
 
-    /** Whether the hosts are known, and of each whether it counts, and if so a value or a failure. */
+    /** Returns whether the hosts and their statuses are known, and each counted host has a value or a failure. */
     boolean isRead() {
         return inventoryKnown
                 && hosts.values().stream().allMatch(host -> switch (host.status()) {
@@ -194,7 +204,7 @@ final class MetricState {
                 });
     }
 
-    /** Whether one of the first hosts may still turn out to be behind. */
+    /** Returns whether a host's first reading is still pending and has not timed out. */
     private boolean isAwaited(HostReading host, long nowNanos) {
         return host.status() == HostStatus.JOINING
                 || (host.status() == HostStatus.COUNTED
@@ -202,7 +212,9 @@ final class MetricState {
                         && nowNanos <= host.sinceNanos() + metric.freshnessNanos());
     }
 
-    /** Aggregates anew if time alone has changed the outcome; whether it had to. */
+    /**
+     * Recomputes the aggregate if a reading has expired or a postponed aggregation is due, and returns whether it did.
+     */
     boolean review(long nowNanos) {
         if (nowNanos < reviewAtNanos()) {
             return false;
@@ -211,16 +223,16 @@ final class MetricState {
         return true;
     }
 
-    /** From when on {@link #review} has something to do if there is no news. */
+    /** Returns the instant at which {@link #review} is next needed if no reading arrives. */
     long reviewAtNanos() {
         return aggregation.exact() ? aggregation.reviewAtNanos() : Math.min(aggregation.reviewAtNanos(), nextLookNanos);
     }
 
     /**
-     * Goes on with what is known from before a reload: a host that was there has not newly appeared, whatever has become of the metrics, and
-     * keeps the rest of its grace. One that the reload has added gets one.
+     * Inherits the hosts' grace periods from before a reload. An existing host keeps the rest of its grace period, even
+     * if the metrics have changed, and a host that the reload added gets a new one.
      *
-     * @param before all metrics of the store then
+     * @param before all metrics of the store before the reload
      */
     void succeed(List<MetricState> before) {
         List<MetricState> same = before.stream()
@@ -236,7 +248,7 @@ final class MetricState {
         aggregate(lookedNanos);
     }
 
-    /** What is known of a host for the metric of this name, else for the one for which its grace is the longest. */
+    /** Finds a host's reading for the metric with this name, or else its reading with the longest grace period. */
     private @Nullable HostReading known(InstanceKey host, List<MetricState> metrics) {
         HostReading longest = null;
         for (MetricState other : metrics) {
@@ -272,21 +284,21 @@ final class MetricState {
     }
 
     /**
-     * Which hosts of a store get a grace, for one metric: those that appear after the metric was healthy, that is, its
-     * aggregate within its threshold, for the first time on this node. Guarded by the store's lock.
+     * Gives a grace period to each host that joins a store after the metric has first been within its threshold on this
+     * node. Guarded by the store's lock.
      *
-     * <p>A host that was away for less than {@link #ABSENCE} has not newly appeared: it goes on with what is left of its grace,
-     * or with none. Else an inventory that flickers would keep a host that is behind out for ever.
+     * <p>A host that was away for less than {@link #ABSENCE} only keeps the rest of its earlier grace period.
+     * Otherwise, flapping host discovery could exclude a lagging host forever.
      */
     static final class JoinGrace {
         static final Duration ABSENCE = Duration.ofMinutes(1);
 
-        /** How many hosts that left are remembered; past it, those that left first are forgotten. */
+        /** The most departed hosts that are remembered. Beyond this number, the oldest entries are dropped. */
         static final int MAX_REMEMBERED = 10_000;
 
         private final long graceNanos;
         private final double threshold;
-        /** In the order in which they left. */
+        /** The hosts that have left the store, oldest departure first. */
         private final Map<InstanceKey, Left> left = new LinkedHashMap<>();
 
         private boolean wasHealthy;
@@ -298,15 +310,15 @@ final class MetricState {
             this.threshold = threshold;
         }
 
-        /** Takes note of an aggregate that is fresh now. */
+        /** Records whether a fresh aggregate is within the threshold, which enables grace periods for later hosts. */
         public void observe(Aggregate aggregate) {
             wasHealthy |= aggregate instanceof Aggregate.Collected collected && collected.value() <= threshold;
         }
 
         /**
-         * A host as it joins.
+         * Returns the reading of a joining host, with a grace period if the host is entitled to one.
          *
-         * @param isNew whether others were there before it: the first hosts are what the store is, and not new to it
+         * @param isNew whether the store already had hosts; a store's first hosts get no grace period
          */
         public HostReading join(HostReading joining, boolean isNew) {
             long now = joining.sinceNanos();
@@ -317,13 +329,15 @@ final class MetricState {
             return isNew && wasHealthy && graceNanos > 0 ? joining.withGraceUntil(now + graceNanos) : joining;
         }
 
-        /** Goes on with what another one knows of the hosts that are gone, and of the health of the store. */
+        /** Inherits the departed hosts from before a reload, and whether the metric has ever been healthy. */
         void succeed(JoinGrace before) {
             wasHealthy |= before.wasHealthy;
             before.left.forEach(left::putIfAbsent);
         }
 
-        /** A host with what is left of the grace that it had before a reload, which may have been longer than it is now. */
+        /**
+         * Returns a host's reading with the rest of its grace period from before a reload, capped at the new setting.
+         */
         HostReading resume(HostReading host, HostReading before) {
             return host.withGraceUntil(
                     graceNanos == 0
@@ -331,7 +345,7 @@ final class MetricState {
                             : Math.min(before.graceUntilNanos(), host.sinceNanos() + graceNanos));
         }
 
-        /** A host leaves. */
+        /** Remembers the grace period of a host that leaves the store, in case the host returns soon. */
         public void leave(HostReading leaving, long nowNanos) {
             if (graceNanos > 0) {
                 left.put(leaving.host(), new Left(leaving.graceUntilNanos(), nowNanos));

@@ -10,11 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a store that has refused writes has been good for long enough since to take them again. A lack of values refuses as well as
- * a high one, and neither is good time.
+ * Keeps a store refusing writes after an overload, until its first metric has been low for the configured recovery
+ * time. Missing values also refuse writes, and restart that time.
  *
- * <p>Time is that of readings, not of the clock: one reading that stands for minutes proves no minutes. And a store is taken to be open
- * until it is seen to be too high, so that a start of freno is no reason to refuse anything.
+ * <p>Time is measured between readings, so one reading that is cached for minutes does not prove minutes of health. A
+ * store starts as recovered, so that a restart of freno refuses nothing.
  *
  * <p>Guarded by the store's lock.
  */
@@ -23,7 +23,7 @@ final class Recovery {
     private static final double NANOS = 1e9;
 
     private final StoreSpec.Recovery settings;
-    /** The time between two questions to a host when hosts were last asked rarely, seconds. */
+    /** The probe interval in seconds when the hosts were last probed slowly. */
     private double rareSeconds;
 
     private boolean everRead;
@@ -34,16 +34,16 @@ final class Recovery {
         this.settings = settings;
     }
 
-    /** Hosts are asked this rarely from now on. */
+    /** Records the slow probe interval of a follower or a dormant store. */
     void askedEvery(Duration interval) {
         rareSeconds = interval.toNanos() / NANOS;
     }
 
     /**
-     * Takes note of a new state, and tells whether writes are to wait.
+     * Records a new state of the store, and returns whether writes must still wait for recovery.
      *
-     * @param askedRarely whether hosts are asked so rarely at present that old values are nothing to wonder at: because another node
-     *     leads, or nobody asks about the store
+     * @param askedRarely whether hosts are probed slowly, on a follower or for a dormant store, so that stale readings
+     *     are expected
      */
     boolean observe(StoreState state, boolean askedRarely) {
         boolean high = false;
@@ -75,7 +75,10 @@ final class Recovery {
         return holds;
     }
 
-    /** A primary that is asked rarely makes the lag of its replicas look longer, by up to the time between two questions. */
+    /**
+     * Returns the lowest true value that a reading allows. Slow probes of the primary overstate lag by up to one
+     * interval.
+     */
     private double leastValue(MetricSpec metric, Aggregate.Collected found, boolean askedRarely) {
         return askedRarely && metric.isAge() ? found.value() - rareSeconds : found.value();
     }
@@ -91,8 +94,8 @@ final class Recovery {
     }
 
     /**
-     * Goes on where another one of the same store has come to. What this one saw before the store was served with its settings held nobody
-     * back, and is forgotten: only good time is good time, unless the other one asked for less.
+     * Inherits the recovery state from before a reload. Overloads that this instance saw before it was served are
+     * forgotten. The old healthy period counts only if the old recovery threshold was at least as strict.
      */
     void succeed(@Nullable Recovery before) {
         holds = false;

@@ -1,18 +1,18 @@
 package dev.freno.server.stores.check;
 
 /**
- * Since when a store refuses writes, by its own thresholds: monotonic nanoseconds, {@link #NEVER} if it takes them.
+ * The instants since which a store has refused writes, in monotonic nanoseconds; {@link #NEVER} if it allows writes.
  *
- * @param sinceNanos without having taken them for a second meanwhile: a store at its threshold refuses all the time, with breaks
- * @param unbrokenSinceNanos without having taken them at all
+ * @param sinceNanos the start of the refusal, ignoring breaks of under a second, as a store at its threshold has them
+ * @param unbrokenSinceNanos the start of the refusal without any break
  */
 public record Refusal(long sinceNanos, long unbrokenSinceNanos) {
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** It takes writes. */
+    /** The value for a store that allows writes. */
     public static final Refusal NONE = new Refusal(NEVER, NEVER);
 
-    /** Since when the first of two refusals lasts. */
+    /** Combines two refusals by taking the earlier start times. */
     public Refusal or(Refusal other) {
         return new Refusal(
                 Math.min(sinceNanos, other.sinceNanos), Math.min(unbrokenSinceNanos, other.unbrokenSinceNanos));

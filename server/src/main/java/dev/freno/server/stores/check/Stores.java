@@ -18,15 +18,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores that this node serves at present, found by name at the cost of a volatile read and two hash look-ups. Thread-safe.
- * Who needs several of them at one instant takes {@link #all} once.
+ * The index of the stores that this node serves. A lookup costs one volatile read and two hash lookups. Thread-safe;
+ * call {@link #all} once for a consistent view of several stores.
  */
 public final class Stores {
     private final Set<String> types;
     private volatile Index index;
     private volatile SharedHealth shared = (store, nowNanos) -> true;
 
-    /** What others than this node think of its stores. Asked by each check: quick, and on any thread. */
+    /**
+     * The health of stores as other leaders of the share domain report it. Every check calls it, so it must be quick
+     * and thread-safe.
+     */
     @FunctionalInterface
     public interface SharedHealth {
         boolean isHealthy(StoreKey store, long nowNanos);
@@ -56,9 +59,9 @@ public final class Stores {
     }
 
     /**
-     * Holds these stores.
+     * Creates an index of the given stores.
      *
-     * @param types every type that can be asked for, also those of which no store is configured
+     * @param types all store types that checks may name, including types without a configured store
      */
     public Stores(Set<String> types, Collection<LiveStore> stores) {
         this.types = Stream.concat(
@@ -67,7 +70,7 @@ public final class Stores {
         this.index = Index.of(stores, List.of());
     }
 
-    /** Holds exactly these stores from now on, for all readers at once. */
+    /** Replaces all stores atomically. */
     public void replace(Collection<LiveStore> stores) {
         replace(stores, List.of());
     }
@@ -81,7 +84,7 @@ public final class Stores {
         index = Index.of(stores, coming);
     }
 
-    /** From now on a store takes writes only while these, too, find it healthy. */
+    /** Makes each store allow writes only while the other leaders of the share domain also report it as healthy. */
     public void respect(SharedHealth others) {
         shared = others;
     }
@@ -90,7 +93,9 @@ public final class Stores {
         return shared.isHealthy(store, nowNanos);
     }
 
-    /** Those of a store and the ones that it requires that other leaders find unhealthy. */
+    /**
+     * Returns which of a store and its required stores are reported as unhealthy by other leaders of the share domain.
+     */
     public Set<StoreKey> unhealthyElsewhere(LiveStore store, long nowNanos) {
         return Stream.concat(Stream.of(store.key()), required(store).keySet().stream())
                 .filter(key -> !isHealthyElsewhere(key, nowNanos))
@@ -101,49 +106,54 @@ public final class Stores {
         return types.contains(type) || index.byType().containsKey(type);
     }
 
-    /** The store of this name, null if it is not served. */
+    /** Returns the store with this type and name; null if it is not served. */
     public @Nullable LiveStore find(String type, String name) {
         Map<String, LiveStore> named = index.byType().get(type);
         return named == null ? null : named.get(name);
     }
 
-    /** The store of this key, null if it is not served. */
+    /** Returns the store with this key; null if it is not served. */
     public @Nullable LiveStore find(StoreKey store) {
         return find(store.type(), store.name());
     }
 
-    /** The newest state of a store. Of one that is configured and not served yet, nothing is known; null for any other. */
+    /**
+     * Returns a store's latest state: an empty one if the store is configured but not served yet, and null if it is
+     * unknown.
+     */
     @Nullable StoreState state(String type, String name) {
         StoreState unread = index.unread().stream()
                 .filter(state -> state.spec().key().type().equals(type)
                         && state.spec().key().name().equals(name))
                 .findFirst()
                 .orElse(null);
-        LiveStore served = find(type, name); // perhaps only since the line before
+        LiveStore served = find(type, name); // read second, so that a store that has just become served is not missed
         return served == null ? unread : served.state();
     }
 
-    /** The name of the store that answers for those of its type that are not configured; null for none. */
+    /**
+     * Returns the name of the fallback store, which answers checks for unconfigured stores of a type; null for none.
+     */
     @Nullable String fallback(String type) {
         return index.fallbacks().get(type);
     }
 
-    /** Every store, in the order of keys. */
+    /** Returns all served stores, sorted by key. */
     public List<LiveStore> all() {
         return index.all();
     }
 
-    /** What a check would find of a store and of those that it requires, without leadership and rules. */
+    /** Evaluates a store and its required stores as a check would, ignoring leadership and rules. */
     public Verdict.Measured verdict(LiveStore store, Moment now) {
         return Checker.verdict(store.state(), requiredStates(store), unhealthyElsewhere(store, now.nanos()), now);
     }
 
-    /** Since when a store, or one that it requires, refuses writes. */
+    /** Returns since when a store, or any store that it requires, has refused writes. */
     public Refusal refusal(LiveStore store) {
         return required(store).values().stream().map(LiveStore::refusal).reduce(store.refusal(), Refusal::or);
     }
 
-    /** The newest states of the stores that a store requires. */
+    /** Returns the latest states of the stores that a store requires. */
     public Map<StoreKey, StoreState> requiredStates(LiveStore store) {
         return required(store).entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(
@@ -151,8 +161,8 @@ public final class Stores {
     }
 
     /**
-     * The stores that a store requires, however deep, as far as they are served: after a reload one may be missing for a moment. Costs
-     * nothing where none is required.
+     * Returns the served stores that a store requires, directly or indirectly. One may be missing briefly after a
+     * reload.
      */
     public Map<StoreKey, LiveStore> required(LiveStore store) {
         List<StoreKey> own = store.state().spec().policy().required();

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Who waits at present, by store and app: checks that were asked with a {@code wait} and are not answered yet. There are {@link
- * WaitingChecks#MAX} at most.
+ * Counts, by store and app, the checks that were sent with a {@code wait} parameter and are not answered yet. There are
+ * at most {@link WaitingChecks#MAX}.
  *
  * <p>Thread-safe; never blocks.
  */
@@ -18,7 +18,7 @@ public final class Waiting {
 
     private record Place(StoreKey store, String app) {}
 
-    /** An app that waits for a store. */
+    /** An app, and the number of its checks that are waiting for a store. */
     public record App(String name, int checks) {}
 
     void began(StoreKey store, String app) {
@@ -29,12 +29,12 @@ public final class Waiting {
         places.computeIfPresent(new Place(store, app), (place, checks) -> checks == 1 ? null : checks - 1);
     }
 
-    /** How many checks wait. */
+    /** Returns the number of waiting checks over all stores. */
     public int count() {
         return places.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    /** Who waits for a store, those with most checks first. */
+    /** Returns the apps that wait for a store, those with the most waiting checks first. */
     public List<App> apps(StoreKey store) {
         return places.entrySet().stream()
                 .filter(place -> place.getKey().store().equals(store))
@@ -43,7 +43,7 @@ public final class Waiting {
                 .toList();
     }
 
-    /** Rules or leadership have changed: those who wait are decided again soon. */
+    /** Has all waiting checks decided again soon, because rules or leadership have changed. */
     public void changed() {
         told.run();
     }

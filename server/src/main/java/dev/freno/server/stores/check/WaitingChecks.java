@@ -28,38 +28,39 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that were refused and wait until they are allowed, or their time is up. The state of a store wakes those that
- * wait for it. They are let go one after the other, each decided again when its turn comes, so that a store which turns
- * bad again keeps the others waiting.
+ * Holds refused checks until they are allowed or their wait time ends. A new state of a store wakes the checks that
+ * wait for it. Checks are released gradually, and each is decided again at its turn, so a store that lags again keeps
+ * the rest waiting.
  *
- * <p>Thread-safe: all work is done on one thread, which is there only while somebody waits. It never blocks.
+ * <p>Thread-safe: all work runs on one thread, which exists only while checks wait, and never blocks.
  */
 public final class WaitingChecks implements AutoCloseable {
     public static final Duration LONGEST = Duration.ofSeconds(60);
 
-    /** How many checks wait at most; what is more is answered at once. */
+    /** The most checks that may wait on this node. Further checks are answered at once. */
     public static final int MAX = 10_000;
 
-    /** How many of them may be of one client. */
+    /** The most waiting checks that one client may have. */
     public static final int MAX_OF_CLIENT = 2_000;
 
-    /** The time from one step to the next while checks are let go. */
+    /** The time between two batches while waiting checks are being released. */
     public static final Duration STEP = Duration.ofMillis(10);
 
     /**
-     * In how many steps all that wait are let go: within a second, so that readings can show what the first ones do.
+     * The number of batches in which all waiting checks are released. That takes a second, so that readings can show
+     * the effect of the first writes.
      */
     private static final int STEPS = 100;
 
     /**
-     * The time from one step to the next while nothing happens: a step notices what time alone changes, and renews the
+     * How often waiting checks are decided again if no reading wakes them. That notices expired rules, and renews the
      * low-priority mark, which lasts twice as long.
      */
     public static final Duration REVIEW = Duration.ofNanos(Decision.LOW_PRIORITY_MARK_NANOS / 2);
 
     private static final Duration IDLE = Duration.ofSeconds(5);
 
-    /** What ends by something else than a lower value. */
+    /** The reasons for which a lower metric value would not end the wait. */
     private static final Set<Reason> WITHOUT_READING = EnumSet.of(Reason.OK, Reason.READ_ONLY, Reason.RECOVERING);
 
     private final Checker checker;
@@ -82,7 +83,7 @@ public final class WaitingChecks implements AutoCloseable {
             this.client = client;
         }
 
-        /** Completes, without failure, with the verdict that counts, on a thread of freno. */
+        /** Returns a stage that completes with the check's final verdict, on one of freno's threads. It never fails. */
         public CompletionStage<Verdict> verdict() {
             return verdict.minimalCompletionStage();
         }
@@ -110,14 +111,14 @@ public final class WaitingChecks implements AutoCloseable {
     }
 
     /**
-     * Takes all steps of a check: waits for new readings if the present ones are too old to prove anything, decides,
-     * and then waits until the check is allowed, if it can be in time.
+     * Answers a check: waits for new readings if the present ones are too old, decides, and if refused waits until the
+     * check is allowed or the deadline passes.
      *
-     * @param draw the one that this check has, however often it is decided
-     * @param client whose waiting checks are limited
-     * @param untilNanos when it ends at the latest; the present if the client does not wait
-     * @param waits gets what ends the wait early, on any thread; only if there is a wait for permission
-     * @return completes without failure, at once or on a thread of freno
+     * @param draw the check's fixed random number, from {@link Checker#draw}
+     * @param client the client whose limit of waiting checks applies
+     * @param untilNanos the deadline; the present instant if the client does not wait
+     * @param waits receives a thread-safe action that cancels the wait, if the check starts waiting to be allowed
+     * @return a stage that never fails, and completes at once or on one of freno's threads
      */
     public CompletionStage<Verdict> answer(
             CheckRequest check, RandomGenerator draw, String client, long untilNanos, Consumer<Runnable> waits) {
@@ -131,19 +132,19 @@ public final class WaitingChecks implements AutoCloseable {
             waits.accept(() -> forget(waiter));
             return waiter.verdict();
         };
-        // Not on the thread that has read a server: it has the lock of the store.
+        // Switch threads, because the probe thread that completes the stage holds the store's lock.
         return checker.needsNewReadings(check)
                 ? checker.newReadings(check).thenComposeAsync(read -> decided.get(), thread)
                 : decided.get();
     }
 
     /**
-     * Has a check wait. It ends with the first verdict that allows it or that waiting cannot change, or after this
-     * time, or when the node stops, with the verdict of that moment.
+     * Makes a refused check wait. The wait ends when the check is allowed or can never be allowed, when the time is up,
+     * or when the node stops, with the verdict of that moment.
      *
-     * @param draw the one that this check has, see {@link Checker#draw}
-     * @param client by whom it is bounded how many there are
-     * @param refusal the verdict of now, which stands where there is no room to wait
+     * @param draw the check's fixed random number, from {@link Checker#draw}
+     * @param client the client whose limit of waiting checks applies
+     * @param refusal the present verdict, which is returned if too many checks are waiting
      */
     public Waiter begin(CheckRequest request, RandomGenerator draw, String client, Verdict refusal, Duration atMost) {
         Waiter waiter = new Waiter(request, draw, client);
@@ -162,7 +163,7 @@ public final class WaitingChecks implements AutoCloseable {
         return waiter;
     }
 
-    /** Nobody waits for the answer any more. */
+    /** Cancels a waiting check whose answer is no longer needed. */
     public void forget(Waiter waiter) {
         thread.execute(() -> end(waiter, new Verdict.NoLeader()));
     }
@@ -190,7 +191,7 @@ public final class WaitingChecks implements AutoCloseable {
         waiter.verdict.complete(verdict);
     }
 
-    /** Ends all who wait, with the verdict of now. Who comes later does not wait. Returns at once. */
+    /** Answers all waiting checks with their present verdict, and lets no later check wait. Does not block. */
     @Override
     public void close() {
         thread.execute(() -> {
@@ -203,15 +204,15 @@ public final class WaitingChecks implements AutoCloseable {
     }
 
     /**
-     * The checks that wait for one store. In each step the first of those that ask the same is decided again, for all
-     * of them, and a few are let go where that is allowed. They take turns with those that ask something else: a job
-     * with a thousand workers does not stand before everybody else.
+     * The checks that wait for one store, grouped by identical requests. Each step decides the first check of a group
+     * again, and releases a few checks if they are allowed. The groups take turns, so a job with a thousand workers
+     * cannot starve other apps.
      */
     private final class Queue {
-        /** Those that ask the same, the one that waits for longest first. */
+        /** The waiting checks grouped by identical request, each group with its oldest check first. */
         private final Map<CheckRequest, SequencedSet<Waiter>> groups = new HashMap<>();
 
-        /** What is asked, in the order in which the groups have their turns. */
+        /** The distinct requests of the waiting checks, in the order of their turns. */
         private final SequencedSet<CheckRequest> turns = new LinkedHashSet<>();
 
         private int waiters;
@@ -219,12 +220,14 @@ public final class WaitingChecks implements AutoCloseable {
         private boolean soon;
         private long steppedNanos = checker.now().nanos() - STEP.toNanos();
         private @Nullable Future<?> next;
-        /** The store, and those that it requires: a reading of any of them may let a check go. */
+        /** The store and its required stores. A new reading of any of them may release a waiting check. */
         private List<LiveStore> watched = List.of();
 
         private final Runnable watcher = this::newState;
 
-        /** What the store must answer for a check to be let go by its readings; null where no check waits for these. */
+        /**
+         * The internal check that a new reading must pass to wake this queue; null if no reading could release a check.
+         */
         private volatile @Nullable CheckRequest awaited;
 
         void add(Waiter waiter) {
@@ -236,7 +239,7 @@ public final class WaitingChecks implements AutoCloseable {
             }
         }
 
-        /** Whether it was here. */
+        /** Removes a waiting check, and returns whether it was in this queue. */
         boolean remove(Waiter waiter) {
             SequencedSet<Waiter> group = groups.get(waiter.request);
             if (group == null || !group.remove(waiter)) {
@@ -250,7 +253,7 @@ public final class WaitingChecks implements AutoCloseable {
             return true;
         }
 
-        /** Something has changed that may let a check go. */
+        /** Schedules the next step as soon as possible, because a waiting check may be allowed now. */
         void hasten() {
             if (!soon && waiters > 0) {
                 soon = true;
@@ -292,8 +295,8 @@ public final class WaitingChecks implements AutoCloseable {
                 CheckRequest latest = checker.resolvedAgain(request);
                 boolean sleeps = checker.needsNewReadings(latest);
                 Verdict verdict = checker.check(latest, now, first.draw);
-                // If a reload has configured the store, the fallback no longer answers for it: the client gets that
-                // store's answer.
+                // If a reload has configured the requested store, stop waiting for the fallback and return that store's
+                // answer.
                 if (latest.equals(request) && (sleeps || checker.isWorthWaiting(request, verdict))) {
                     refused.add(request);
                     loosest = Math.max(loosest, awaitedThreshold(verdict));
@@ -303,8 +306,7 @@ public final class WaitingChecks implements AutoCloseable {
                     end(first, verdict);
                 }
             }
-            // Those who have waited for the threshold go before low-priority checks, also when it is no longer
-            // exceeded.
+            // Waiting normal checks go before low-priority checks, even when the threshold is no longer exceeded.
             if (!watched.isEmpty() && turns.stream().anyMatch(request -> !request.isRead() && !request.lowPriority())) {
                 watched.getFirst().markLowPriority(now.nanos());
             }
@@ -317,7 +319,9 @@ public final class WaitingChecks implements AutoCloseable {
             }
         }
 
-        /** The threshold of the first metric that would have to be kept; negative where no reading can help. */
+        /**
+         * Returns the threshold of the first metric that a refused check waits for; negative if no reading can help it.
+         */
         private static double awaitedThreshold(Verdict refusal) {
             if (!(refusal instanceof Verdict.Measured measured)) {
                 return -1;
@@ -334,7 +338,7 @@ public final class WaitingChecks implements AutoCloseable {
             if (!watched.isEmpty() && threshold >= 0) {
                 StoreKey store = watched.getFirst().key();
                 awaited = Checker.internalCheck(store, threshold);
-                // The reading may have come between the decision and now.
+                // A good reading may have arrived since the last decision.
                 newState();
             }
         }
@@ -348,8 +352,8 @@ public final class WaitingChecks implements AutoCloseable {
         }
 
         /**
-         * A store has other readings: decided on its thread, so that no other thread wakes up for what lets no check
-         * go.
+         * Wakes the queue if a store's new state would allow a waiting check. Runs on the probe thread, to avoid
+         * needless wake-ups.
          */
         private void newState() {
             CheckRequest asked = awaited;

@@ -23,23 +23,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far replicas are behind, by the positions of their primaries. A primary is asked all the time how far it has
- * come. A replica that has applied such a position is at most as far behind as that question is old: see
- * {@link PositionClock}.
+ * Computes the lag of replicas from timestamped positions of their primaries. If a replica has applied a position that
+ * its primary reported, its lag is at most the age of that probe: see {@link PositionClock}.
  *
- * <p>Guarded by {@link Servers}.
+ * <p>Guarded by the store's lock.
  */
 public final class LagByPosition {
-    /** From then on a primary that gives no sign is told of. */
+    /** A primary whose position probe is overdue by this long is reported as not answering. */
     static final long SILENCE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final double NANOS = 1e9;
 
     private final Map<InstanceKey, PositionClock> clocks = new HashMap<>();
     private final Map<InstanceKey, Backlog> backlogs = new HashMap<>();
-    /** For a server and its primary. */
+    /** The state of the binlog reset detection for each pair of replica and primary. */
     private final Map<List<InstanceKey>, BinlogResetCheck> standstills = new HashMap<>();
-    /** For a server and its primary. */
+    /** For each pair of replica and primary, since when the replica has appeared to be ahead of the primary. */
     private final Map<List<InstanceKey>, AheadOfSource> leads = new HashMap<>();
 
     /**
@@ -52,18 +51,20 @@ public final class LagByPosition {
     private record AheadOfSource(Position applied, long sinceNanos, boolean wasEverCovered) {}
 
     /**
-     * A server that had all that its primary has written since. That is impossible: the primary has begun to count
-     * again, because its log was reset or a backup restored, and the numbers of the server are those of another
-     * history.
+     * Detects a primary whose transaction numbers have restarted, after a binlog reset or a restore from backup. The
+     * symptom is that the primary keeps writing, but an earlier position of the replica already contains all new
+     * transactions.
      *
-     * @param applied what the server had. Meanwhile it may get more from other servers, or be written to itself
-     * @param sinceNanos when it had that
-     * @param written what its primary had written at last, without what it got from others: the server may have had
-     *     that long before
-     * @param moves how often that was seen to change
+     * @param applied the replica's position when the observation began
+     * @param sinceNanos when the replica had that position
+     * @param written the primary's latest position, without transactions that it replicated from other primaries
+     * @param moves how often the primary's position has advanced since
      */
     private record BinlogResetCheck(Position applied, long sinceNanos, Position written, int moves) {
-        /** A semi-synchronous replica can have a transaction a moment before its primary tells it. */
+        /**
+         * Tolerated advances of the primary: a semi-synchronous replica can have a transaction before its primary
+         * reports it.
+         */
         private static final int USUAL_MOVES = 2;
 
         private static final long MOMENT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -89,11 +90,11 @@ public final class LagByPosition {
     }
 
     /**
-     * A replica that is asked.
+     * A replica whose lag is to be computed.
      *
-     * @param state what it has told since {@code askedNanos}
-     * @param primaries behind whom it can be
-     * @param isToCome whether it is asked how long the server will need for what it lacks, and not how far behind it is
+     * @param state the replication status from the probe that began at {@code askedNanos}
+     * @param primaries the primaries that the replica is compared with
+     * @param isToCome whether to estimate the time to replay the backlog, instead of the present lag
      */
     public record Replica(
             InstanceKey server,
@@ -108,32 +109,32 @@ public final class LagByPosition {
     }
 
     /**
-     * The instant, and how exact a lag has to be then.
+     * The instant and the probe settings for which a lag is computed.
      *
-     * @param threshold what is below it need not be known exactly, seconds
-     * @param sampleNanos how often primaries are asked at present
-     * @param lastProbeAllNanos when all servers were last to be asked at once
+     * @param threshold the metric's threshold in seconds; a lag below it need not be exact
+     * @param sampleNanos the present interval of the primaries' position probes
+     * @param lastProbeAllNanos when all servers were last scheduled for an immediate probe
      */
     public record Present(long nowNanos, double threshold, long sampleNanos, long lastProbeAllNanos) {}
 
-    /** A primary has told how far it has come. */
+    /** Records a primary's write position with the time of the probe. */
     public void wrote(InstanceKey primary, Position position, long askedNanos, long completeNanos) {
         clocks.computeIfAbsent(primary, first -> new PositionClock()).add(position, askedNanos, completeNanos);
     }
 
-    /** How far a primary had come when it was last asked; null if it has not answered. */
+    /** Returns the last position that a primary reported; null if it has reported none. */
     public @Nullable Position newest(InstanceKey primary) {
         PositionClock clock = clocks.get(primary);
         return clock == null ? null : clock.newest();
     }
 
-    /** Whether a primary has not been heard since all servers were to be asked at once. */
+    /** Returns whether a primary has reported no position since all servers were scheduled for an immediate probe. */
     public boolean isAwaited(InstanceKey primary, long lastProbeAllNanos) {
         PositionClock clock = clocks.get(primary);
         return clock == null || clock.newestNanos() < lastProbeAllNanos;
     }
 
-    /** Keeps what was seen before a reload of servers that stand still: their numbers may belong to another history. */
+    /** Inherits the state of the binlog reset detection from before a reload, so that a reset stays detected. */
     public void succeed(LagByPosition before) {
         standstills.putAll(before.standstills);
     }
@@ -150,10 +151,9 @@ public final class LagByPosition {
     }
 
     /**
-     * The lag behind the primary that the replica is farthest behind, or why nobody can tell; null while that is not
-     * known yet.
+     * Returns a replica's greatest lag behind any of its primaries, or a failure; null if the lag is not known yet.
      *
-     * @param unasked why a primary has told no position, or none lately; null while it is being asked
+     * @param unasked returns why a primary has no recent position, or null while the primary's probe is pending
      */
     public @Nullable Reading of(Replica replica, Present present, Function<InstanceKey, @Nullable Failure> unasked) {
         Value worst = null;
@@ -189,7 +189,7 @@ public final class LagByPosition {
             }
             if (isAwaited(primary, present.lastProbeAllNanos())
                     && present.nowNanos() - present.lastProbeAllNanos() < SILENCE_NANOS) {
-                // The primary is being asked: that it was left in peace before is no lag.
+                // Wait for the primary's pending probe. Its previous sample is old, and would look like lag.
                 return null;
             }
             Failure silence = present.nowNanos() - clock.newestNanos() > SILENCE_NANOS + present.sampleNanos()
@@ -209,7 +209,7 @@ public final class LagByPosition {
     private boolean isOfAnotherHistory(
             Replica replica, InstanceKey primary, Position applied, PositionClock clock, long nowNanos) {
         Roles roles = replica.roles();
-        // What a group writes has the number of the group, and not that of the server.
+        // With one primary, use its whole position: Group Replication writes under the group's UUID, not the server's.
         Position written = Set.copyOf(roles.primaries().values()).size() == 1
                 ? clock.newest()
                 : clock.newest().writtenBy(roles.primaries().getOrDefault(primary, ""));
@@ -246,7 +246,7 @@ public final class LagByPosition {
                         .anyMatch(other -> other != null && clock.newest().isNumberedLike(other.newest()));
     }
 
-    /** Why a primary that has told its position before has not done so lately. */
+    /** Returns the failure for a primary that has reported positions before, but not recently. */
     private static Failure silence(
             InstanceKey primary, Replica replica, Function<InstanceKey, @Nullable Failure> unasked) {
         Failure known = unasked.apply(primary);
@@ -287,7 +287,8 @@ public final class LagByPosition {
         OptionalLong completeUntil = clock.completeUntilNanos(applied);
         double seconds = (nowNanos - completeUntil.orElse(clock.oldestNanos())) / NANOS;
         if (completeUntil.isEmpty() && seconds <= present.threshold()) {
-            // It lacks what the primary had when it was first asked, a moment ago: that proves nothing yet.
+            // The replica lacks the primary's first sample, which is recent, so there is no upper bound for the lag
+            // yet.
             return null;
         }
         Note note = silence == null ? replica.state().note() : silence.why();

@@ -11,14 +11,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an Aurora reader is behind its writer, as Aurora reports it. On a reader that falls behind this report itself
- * can be out of date, and rows of instances that were renamed stay. So a row counts only while its time changes; by
- * which clock that is does not matter. For one connection.
+ * Reads an Aurora reader's lag from {@code replica_host_status}. That table can be outdated on a lagging reader, and
+ * keeps rows of renamed instances. So a row counts only while its timestamp keeps changing. One instance per
+ * connection.
  */
 final class AuroraLag {
     /**
-     * The writer is not behind. One that has just lost this role may still have the row of a writer, and takes no
-     * writes any more.
+     * The writer has a lag of 0. A just-demoted writer may still have the writer's row, so the query also tests
+     * {@code innodb_read_only}.
      */
     private static final String SQL = "select if(session_id = 'MASTER_SESSION_ID' and not @@innodb_read_only, 0,"
             + " replica_lag_in_milliseconds / 1000),"
@@ -35,7 +35,7 @@ final class AuroraLag {
     private long changedNanos;
     private boolean hasChanged;
 
-    /** The lag in seconds, or why it is not known; null until the row was seen to change. */
+    /** Returns the lag in seconds, or a failure; null until the row's timestamp has been seen to change. */
     @Nullable Reading ask(MySqlConnection connection, long atNanos) throws SQLException {
         return read(connection.query(SQL), atNanos);
     }

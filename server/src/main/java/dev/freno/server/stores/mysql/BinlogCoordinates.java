@@ -3,11 +3,12 @@ package dev.freno.server.stores.mysql;
 import dev.freno.core.position.Position;
 
 /**
- * A place in the binary log of one server, which nobody else knows: a replica of a replica cannot be compared by it.
+ * A file and offset in one server's binary log. Coordinates of different servers cannot be compared, so they cannot
+ * measure a replica behind a relay.
  *
- * @param server the {@code server_uuid} of the one whose log it is
- * @param file the name of the log, which ends in a number
- * @param offset in this file
+ * @param server the {@code server_uuid} of the server that owns the log
+ * @param file the name of the log file, which ends in a sequence number
+ * @param offset the byte offset in the file
  */
 record BinlogCoordinates(String server, String file, long offset) implements Position {
     private static final long NO_LOG = -1;
@@ -19,7 +20,9 @@ record BinlogCoordinates(String server, String file, long offset) implements Pos
                 && (number() == log.number() ? offset >= log.offset : number() > log.number());
     }
 
-    /** The logs of a server have one name and a number each. Others are of before it was renamed, or no logs at all. */
+    /**
+     * Coordinates are comparable only if they have the same server and base name, and both file names end in a number.
+     */
     @Override
     public boolean isComparableWith(Position other) {
         return other instanceof BinlogCoordinates log

@@ -4,9 +4,9 @@ import dev.freno.server.net.MySqlConnection;
 import java.sql.SQLException;
 import java.util.Map;
 
-/** The kind of a cluster whose servers replicate to each other in a way that no replication status shows. */
+/** The clustering technology of a server, whose replication does not appear in {@code SHOW REPLICA STATUS}. */
 enum ClusterKind {
-    /** The server replicates from a source, or not at all. */
+    /** The server is in no cluster: it uses ordinary replication, or none. */
     NONE,
     AURORA,
     GALERA,
@@ -16,7 +16,7 @@ enum ClusterKind {
     private static final String VARIABLES = "show global variables"
             + " where variable_name in ('aurora_server_id', 'wsrep_on', 'group_replication_group_name')";
 
-    /** Asks a server in which one it is. */
+    /** Detects a server's clustering technology from its global variables. */
     static ClusterKind ask(MySqlConnection connection) throws SQLException {
         Map<String, String> variables = connection.query(VARIABLES).valuesByName();
         if (variables.containsKey("aurora_server_id")) {

@@ -4,9 +4,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Replication domains of MariaDB, by their numbers.
+ * A set of MariaDB replication domains ({@code gtid_domain_id}).
  *
- * @param isRest whether all domains are meant but the named ones
+ * @param isRest whether the set contains all domains except the named ones
  */
 record Domains(Set<String> named, boolean isRest) {
     static final Domains NONE = new Domains(Set.of(), false);
@@ -23,7 +23,7 @@ record Domains(Set<String> named, boolean isRest) {
         return new Domains(named, !isRest);
     }
 
-    /** Those that are in both. */
+    /** Returns the intersection of two sets of domains. */
     Domains and(Domains other) {
         if (isRest && !other.isRest) {
             return other.and(this);
@@ -37,7 +37,7 @@ record Domains(Set<String> named, boolean isRest) {
         return new Domains(both, isRest);
     }
 
-    /** Those that are in one of them or in both. */
+    /** Returns the union of two sets of domains. */
     Domains or(Domains other) {
         return rest().and(other.rest()).rest();
     }

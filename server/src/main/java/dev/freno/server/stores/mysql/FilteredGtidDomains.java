@@ -8,40 +8,40 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The domains that no source sends to a MariaDB replica, because the replica leaves them out itself, or because one of the servers above it
- * does. What is written there is no lag of that replica.
+ * Tracks the GTID domains that never reach a MariaDB replica, because the replica or a relay above it filters them out.
+ * Writes in these domains do not count as lag of that replica.
  *
- * <p>Of one store. Thread-safe.
+ * <p>One instance per store. Thread-safe.
  */
 final class FilteredGtidDomains {
-    /** What a server said longer ago does not count: its filters may have changed since. */
+    /** A relay's domain filters are ignored if its last probe is older than this, because they may have changed. */
     private static final long OLD_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Servers come and go under ever new addresses. */
+    /** Limits the remembered servers, which would grow forever where hosts keep getting new addresses. */
     private static final int MAX_REMEMBERED = 10_000;
 
-    /** By {@code server_id}, which several servers can have, and address. */
+    /** The replicas by {@code server_id} and then by address, because several servers can have the same id. */
     private final Map<String, Map<InstanceKey, Server>> servers = new HashMap<>();
 
     /**
-     * From whom a replica gets its changes.
+     * A replication channel of a MariaDB replica.
      *
-     * @param filtered what the replica leaves out of them
+     * @param filtered the domains that the replica filters out on this channel
      */
     record Channel(Source source, Domains filtered) {}
 
     /**
-     * A replica.
+     * The last probe result of a replica that may be a relay for others.
      *
-     * @param logged what is in its binary log, which those who follow it get
+     * @param logged the position of its binary log, which is what its own replicas receive
      */
     private record Server(Domains unsent, MariaDbPosition logged, long atNanos) {}
 
     /**
-     * A replica has told from whom it gets what, and how far it has come.
+     * Records a replica's channels and positions, and returns the domains that the replica never receives.
      *
-     * @param id its {@code server_id}
-     * @param logged what is in its binary log
+     * @param id the replica's {@code server_id}
+     * @param logged the position of the replica's binary log
      */
     synchronized Domains of(
             InstanceKey replica,
@@ -61,7 +61,7 @@ final class FilteredGtidDomains {
         return unsent;
     }
 
-    /** A server follows nobody. */
+    /** Forgets a server that no longer has a replication channel. */
     synchronized void forget(InstanceKey server, String id) {
         servers.getOrDefault(id, new HashMap<>()).remove(server);
     }
@@ -72,14 +72,17 @@ final class FilteredGtidDomains {
         if (atItsAddress != null) {
             return notPassedOn(atItsAddress, applied, nowNanos);
         }
-        // Freno knows it by another address. If several servers have its number, all of them have to agree.
+        // freno probes the source at another address. If several servers share its server_id, use the intersection.
         return namesakes.values().stream()
                 .map(server -> notPassedOn(server, applied, nowNanos))
                 .reduce(Domains::and)
                 .orElse(Domains.NONE);
     }
 
-    /** What it had logged before it began to leave a domain out still comes. */
+    /**
+     * Returns the domains that a relay filters out, except those in which its binary log still has older transactions
+     * that the replica lacks.
+     */
     private static Domains notPassedOn(Server server, MariaDbPosition applied, long nowNanos) {
         return nowNanos - server.atNanos > OLD_NANOS
                 ? Domains.NONE

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a node of a Galera cluster. All nodes of a cluster write, so that each follows the others. */
+/** Reads the state of a Galera node. Any node can accept writes, so each node counts as a replica of all others. */
 final class GaleraNode {
-    /** The state of a node that takes part in everything. */
+    /** The {@code wsrep_local_state_comment} of a fully synchronised node. */
     private static final String SYNCED = "Synced";
 
     private static final String STATUS = "show global status where variable_name in ('wsrep_ready',"
@@ -25,7 +25,10 @@ final class GaleraNode {
 
     private GaleraNode() {}
 
-    /** A node may be set up to answer only when it has caught up: then it would never report that it is behind. */
+    /**
+     * Turns off {@code wsrep_sync_wait} for the session. Otherwise a lagging node would block the probe until it caught
+     * up.
+     */
     static void answerAtOnce(MySqlConnection connection) throws SQLException {
         try {
             connection.query("set session wsrep_sync_wait = 0");
@@ -33,7 +36,7 @@ final class GaleraNode {
             if (connection.isClosed()) {
                 throw refused;
             }
-            // It is no node of such a cluster.
+            // The server has no such variable, so it is not a Galera node.
         }
     }
 
@@ -61,7 +64,7 @@ final class GaleraNode {
                     hasAddresses &= !address.equals("AUTO");
                 }
             } catch (IllegalArgumentException noAddress) {
-                hasAddresses = false; // as with port 0
+                hasAddresses = false; // for example, an address with port 0
             }
         }
         if (!hasAddresses) {
@@ -69,12 +72,15 @@ final class GaleraNode {
             return new ServerState(id, List.of(), applied, false, note)
                     .in(new View(size, arbitrators, cluster, status.getOrDefault("wsrep_gcomm_uuid", "")));
         }
-        // Its own address may be another name for it.
+        // In a cluster of one node, the only listed address is the node's own, perhaps under another name.
         View view = new View(size, arbitrators, "", "");
         return new ServerState(id, view.nodes() == 1 ? List.of() : others, applied, false, note).in(view);
     }
 
-    /** Of a node that also replicates from a server outside: it can be behind that one, and behind the other nodes. */
+    /**
+     * Reads the state of a Galera node that also replicates from an external source, and so can lag behind both that
+     * source and the other nodes.
+     */
     static ServerState state(MySqlConnection connection, ServerState replica) throws SQLException {
         ServerState node = state(connection, replica.id());
         if (!(node.applied() instanceof WriteSets inside)) {
@@ -92,7 +98,7 @@ final class GaleraNode {
                 .in(node.view());
     }
 
-    /** How far the node has come; null if it is not part of its cluster. */
+    /** Reads a Galera node's last committed write set; null if {@code wsrep_ready} is not ON. */
     static @Nullable Position position(MySqlConnection connection) throws SQLException {
         return position(connection.query(STATUS).valuesByName());
     }

@@ -4,10 +4,10 @@ import dev.freno.core.position.Position;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a node of a Galera cluster has come that also replicates from a server outside.
+ * The position of a Galera node that also replicates from a server outside the cluster.
  *
- * @param inside compared with the other nodes
- * @param outside compared with that server
+ * @param inside the position that is compared with the other nodes
+ * @param outside the position that is compared with the external source
  */
 record GaleraReplica(WriteSets inside, Position outside) implements Position {
     @Override

@@ -16,16 +16,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a member of a MySQL group (Group Replication). It follows the primaries of the group over channels that no
- * status shows.
+ * Reads the state of a Group Replication member. The group's primaries count as the member's sources, although
+ * {@code SHOW REPLICA STATUS} does not list them.
  */
 final class GroupMember {
     private static final String MEMBERS = "select member_host, member_port, member_id, member_role, member_state"
             + " from performance_schema.replication_group_members";
-    /** MySQL 5.7 has no roles there. */
+    /** The query for MySQL 5.7, whose {@code replication_group_members} has no {@code member_role} column. */
     private static final String MEMBERS_WITHOUT_ROLES = MEMBERS.replace("member_role", "null");
 
-    /** In 5.7 the {@code server_uuid} of the primary; empty where all members are primaries. */
+    /** Reads the primary's {@code server_uuid} on MySQL 5.7. The value is empty in multi-primary mode. */
     private static final String PRIMARY_MEMBER = "show global status like 'group_replication_primary_member'";
 
     private static final String SUPER_READ_ONLY = "select @@global.super_read_only";
@@ -50,7 +50,7 @@ final class GroupMember {
         for (@Nullable Object[] member : members.rows()) {
             String memberId = String.valueOf(member[2]);
             if (memberId.isEmpty()) {
-                // The server itself, which has not joined since its start.
+                // An empty member_id is the server's own row before it has joined the group.
                 continue;
             }
             boolean isPrimary =

@@ -14,13 +14,12 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions of MySQL by their global numbers (GTIDs), which are counted for each server that wrote them. A set can
- * have gaps.
+ * A MySQL GTID set: intervals of transaction numbers for each originating server. A set can have gaps.
  *
- * @param ranges for each server the first and the last number of each unbroken range, in ascending order
- * @param isByFile whether the server replicates by file and position: it may then lack what was there before it began
- * @param log the same position in the binary log of its source, or of a primary in its own; null if it is not known. It
- *     counts if GTIDs cannot be compared
+ * @param ranges for each server UUID, the first and last number of each interval, in ascending order
+ * @param isByFile whether the server replicates by file and position, and so may lack the GTIDs of older transactions
+ * @param log the same position as binlog coordinates, of the source on a replica; null if unknown. They are used if the
+ *     GTIDs cannot be compared
  */
 public record GtidSet(
         Map<String, long[]> ranges,
@@ -34,10 +33,10 @@ public record GtidSet(
     }
 
     /**
-     * Reads {@code 3E11FA47-71CA-11E1-9E33-C80AA9429562:1-3:11-47, …}, from MySQL 8.3 on also with tags between the
-     * numbers.
+     * Parses a GTID set such as {@code 3E11FA47-71CA-11E1-9E33-C80AA9429562:1-3:11-47}, including the tags of MySQL
+     * 8.3.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is not a GTID set
      */
     public static GtidSet ofMySql(String text, boolean isByFile) {
         Map<String, List<long[]>> found = new HashMap<>();
@@ -60,7 +59,7 @@ public record GtidSet(
         return new GtidSet(Map.copyOf(ranges), isByFile);
     }
 
-    /** Ranges in ascending order, of which none touches another. */
+    /** Sorts intervals, and merges those that overlap or are adjacent. */
     private static long[] joined(List<long[]> ranges) {
         ranges.sort(Comparator.comparingLong(range -> range[0]));
         long[] joined = new long[2 * ranges.size()];
@@ -84,7 +83,7 @@ public record GtidSet(
         return new GtidSet(ranges, isByFile, place);
     }
 
-    /** What is in one of two sets or in both. */
+    /** Returns the union of two GTID sets. */
     GtidSet union(GtidSet other) {
         Map<String, long[]> all = new HashMap<>(ranges);
         other.ranges.forEach((counted, more) -> all.merge(counted, more, (mine, theirs) -> {
@@ -121,7 +120,7 @@ public record GtidSet(
                 }
                 first = Math.max(first, theirs[at + 1] + 1);
                 if (theirs[at + 1] > mine[i + 1]) {
-                    break; // it may be part of the next range, too
+                    break; // the subtracted interval may also overlap the next one
                 }
                 at += 2;
             }
@@ -132,12 +131,12 @@ public record GtidSet(
         return rest.build().toArray();
     }
 
-    /** What is in both sets. */
+    /** Returns the intersection of two GTID sets. */
     GtidSet intersect(GtidSet other) {
         return subtract(subtract(other));
     }
 
-    /** What is missing of each server between the first transaction and the last. */
+    /** Returns the GTIDs that are missing between each server's first and last transaction in this set. */
     GtidSet gaps() {
         Map<String, long[]> gaps = new HashMap<>();
         ranges.forEach((counted, mine) -> {
@@ -154,7 +153,8 @@ public record GtidSet(
     }
 
     /**
-     * The same set. It shares with an earlier one what has not changed since: thousands are kept, and each can be long.
+     * Returns an equal GTID set that shares unchanged intervals with an earlier one. That saves memory, because
+     * thousands of sets are kept.
      */
     GtidSet after(GtidSet earlier) {
         Map<String, long[]> shared = new HashMap<>(earlier.ranges);
@@ -174,7 +174,7 @@ public record GtidSet(
         return log != null && its != null && log.covers(its);
     }
 
-    /** With and without a tag. */
+    /** Returns the GTIDs that originated on a server, with or without a tag. */
     @Override
     public GtidSet writtenBy(String server) {
         Map<String, long[]> its = new HashMap<>(ranges);
@@ -193,7 +193,7 @@ public record GtidSet(
         return other instanceof GtidSet set && its != null && !covers(set.ranges.get(server), its);
     }
 
-    /** No two servers have one number, so that any transaction of an origin proves it. */
+    /** Server UUIDs are unique, so any transaction from one of the origins proves a shared history. */
     @Override
     public boolean continues(Position other, Set<String> origins) {
         return other instanceof GtidSet set
@@ -225,7 +225,9 @@ public record GtidSet(
         return position instanceof GtidSet set ? set.log : position instanceof BinlogCoordinates place ? place : null;
     }
 
-    /** Whether what this set lacks of the other one is to come. */
+    /**
+     * Returns whether GTIDs can be compared. A replica by file and position may never get GTIDs from before it started.
+     */
     private boolean hasNumbersOf(GtidSet other) {
         return !isByFile
                 || other.ranges.entrySet().stream()
@@ -238,7 +240,7 @@ public record GtidSet(
         return missing.isEmpty() ? null : "it lacks " + missing.shown() + " and has later transactions";
     }
 
-    /** As MySQL writes it, and not all of it if it is long. */
+    /** Formats the GTID set as MySQL does, truncated if it is long. */
     String shown() {
         StringBuilder text = new StringBuilder();
         for (String counted : new TreeSet<>(ranges.keySet())) {

@@ -21,35 +21,40 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells how far behind a server is by the rows of a heartbeat table, into which each writer puts the time.
+ * Measures one server's lag from a heartbeat table, into which each writing server puts the current time.
  *
- * <p>A row that the server wrote itself proves nothing, unless the server follows nobody. Of several writers that took
- * turns, as in a failover, the last one counts. Where they write side by side, nobody but the operator knows whose row
- * is the right one, and the oldest counts. The clock of a writer may be ahead: a heartbeat out of the future proves by
- * how much at least.
+ * <p>A row that the server wrote itself counts only if the server has no replication source. If writers succeeded each
+ * other, as in a failover, the latest writer counts. If they write concurrently, the oldest heartbeat counts. A
+ * heartbeat from the future shows that the writer's clock is ahead, and that offset is added to the lag.
  *
- * <p>For one server, over all its connections. Thread-safe.
+ * <p>One instance per server, kept across connections. Thread-safe.
  */
 final class HeartbeatWatch {
-    /** More writers than this no table has. One that keeps old rows has the newest of each writer among these. */
+    /** The number of newest heartbeat rows to read, which is assumed to include the latest row of every writer. */
     private static final int MAX_ROWS = 16;
 
-    /** By way of the zone's rules, so that the hour that is left out in spring is no lag. */
+    /**
+     * The age of a heartbeat in local time. It uses the time zone rules, so the start of daylight saving time adds no
+     * lag.
+     */
     private static final String LOCAL = "unix_timestamp(now(6)) - nullif(unix_timestamp(ts), 0)";
 
-    /** Without any zone's rules, which know hours that do not exist. */
+    /** The age of a heartbeat in UTC. It avoids the session's time zone, in which some hours do not exist. */
     private static final String UTC = "timestampdiff(microsecond, ts, utc_timestamp(6)) * 0.000001";
 
-    /** A row this old that was never seen to change belongs to a writer that is gone, if there is another one. */
+    /** A heartbeat row this old that was never seen to change is ignored if another writer has a newer row. */
     private static final double GONE_SECONDS = 600;
 
-    /** For how long at least a clock is taken to be ahead after the last proof of it. */
+    /** For how long, at least, a writer's clock offset is applied after it was last observed. */
     private static final long AHEAD_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** Clocks do not differ by more: it is an hour that comes twice, or there is no clock to speak of. */
+    /**
+     * A heartbeat further in the future is an error, not clock skew: the time zone is wrong, or daylight saving time
+     * ended.
+     */
     private static final double MOST_AHEAD_SECONDS = 60;
 
-    // From these on it is told: a clock that is ahead, what holds the server up, and a row that stands still.
+    // The limits above which a note reports clock skew, the cause of a lag, and a heartbeat that has stopped.
     private static final double AHEAD_SECONDS = 0.1;
     private static final double BEHIND_SECONDS = 1;
     private static final double SILENT_SECONDS = 10;
@@ -60,27 +65,27 @@ final class HeartbeatWatch {
     private final Heartbeat heartbeat;
     private final Collection<HeartbeatWatch> all;
     private final Map<String, Writer> writers = new HashMap<>();
-    /** The time of the newest row, as the server shows it. */
+    /** The timestamp of the newest heartbeat row, as the server formats it. */
     private volatile String newest = "";
-    /** The server's number as a writer while it gets what another one writes; else empty. */
+    /** The server's {@code server_id} if it writes heartbeats while it is also replicating; otherwise empty. */
     private volatile String replica = "";
 
     private boolean namesWriters = true;
     private long round;
 
-    /** The replication status of the server; null where the account may not see it. */
+    /** Reads the server's replication status, or returns null if freno's account lacks the privilege. */
     @FunctionalInterface
     interface Status {
         @Nullable ReplicationStatus ask() throws SQLException;
     }
 
-    /** @param all those of the store's servers, this one among them; others may come and go */
+    /** @param all a live view of the heartbeat readers of all servers of the store, including this one */
     HeartbeatWatch(Heartbeat heartbeat, Collection<HeartbeatWatch> all) {
         this.heartbeat = heartbeat;
         this.all = all;
     }
 
-    /** Asks the server how old its heartbeats are. */
+    /** Queries the heartbeat table, and returns the server's lag. */
     synchronized Reading ask(MySqlConnection connection, Status status, long atNanos) throws SQLException {
         String from = " from " + heartbeat.table().quoted();
         String age = heartbeat.utc() ? UTC : LOCAL;
@@ -103,10 +108,10 @@ final class HeartbeatWatch {
     }
 
     /**
-     * The age of the heartbeat that counts.
+     * Chooses the relevant heartbeat row, and returns its age as the lag.
      *
-     * @param rows for each the writer, whether that is the server itself, the time, and its age in seconds, the newest
-     *     first
+     * @param rows newest first, with the columns: writer's id, whether the writer is this server, timestamp, age in
+     *     seconds
      */
     synchronized Reading read(Table rows, Status status, long atNanos) throws SQLException {
         round++;
@@ -129,7 +134,7 @@ final class HeartbeatWatch {
 
         newest = present.getFirst().time;
 
-        // Whoever follows nobody has no other rows than those that were written here, or are left from before.
+        // On a server without a source, all rows are its own or left over from earlier, so the newest one counts.
         ReplicationStatus replication = present.stream().anyMatch(writer -> writer.isOwn) ? status.ask() : null;
         boolean isPrimary = replication != null && replication.isEmpty();
         replica = replication == null || !replication.receives()
@@ -144,8 +149,7 @@ final class HeartbeatWatch {
             counted.retainAll(List.of(present.getFirst()));
         } else {
             counted.removeIf(writer -> writer.isOwn && replication != null);
-            // One that replicates has taken over from nobody: in a chain its row goes on where that of the primary is
-            // held up.
+            // A relay's heartbeat continues while the primary's is delayed, so a relay never counts as the successor.
             List<Writer> leaders = counted.stream()
                     .filter(writer -> all.stream().noneMatch(other -> other.replica.equals(writer.id)))
                     .toList();
@@ -203,18 +207,18 @@ final class HeartbeatWatch {
         return List.of(Note.of(silent + (isNewest ? ", and no host has a newer one: does its writer run?" : "")));
     }
 
-    /** What is known of the row of one writer. */
+    /** The observed history of one writer's heartbeat row. */
     private static final class Writer {
         final String id;
         boolean isOwn;
         double age;
         long changedNanos;
         private String time = "";
-        /** The rounds in which it began to write, and wrote last; before the first one if that was not seen. */
+        /** The probe number in which the writer started to write; -1 if it was already there in the first probe. */
         private long beganRound;
 
         private long changedRound;
-        /** How far its clock was seen to be ahead at most in the present period, and in the one before. */
+        /** The largest observed lead of the writer's clock in the present period, in seconds. */
         private double ahead;
 
         private double aheadBefore;
@@ -258,7 +262,10 @@ final class HeartbeatWatch {
             return age + ahead();
         }
 
-        /** Whether the other one began when this one had ended, or goes on where this one was never seen to write. */
+        /**
+         * Returns whether another writer has succeeded this one: it started after this one stopped, or it is active
+         * while this one's row is very old and has never changed.
+         */
         boolean isFollowedBy(Writer other) {
             return (other.beganRound >= changedRound && other.changedRound > changedRound)
                     || (changedRound == 0 && age >= GONE_SECONDS && other.age < GONE_SECONDS);

@@ -10,16 +10,16 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a MariaDB server has come. MariaDB counts transactions for each replication domain. A replica that is written
- * to counts on from what it has, so that a higher number proves nothing by itself: it has to be one of the same server.
+ * The GTID position of a MariaDB server. MariaDB numbers transactions per replication domain. A local write on a
+ * replica continues that numbering, so sequence numbers are compared only for the same {@code server_id}.
  *
- * @param last the last transaction of each domain, without its number, for example {@code 0-1}
- * @param numbers the highest number that is there for each domain and server
- * @param isByFile whether the server replicates by file and position: it may then lack what was there before it began
- * @param unsent domains that the server never gets
- * @param writer the number of a primary that also replicates: the last transaction in its log may be one of the replica
- *     that is compared with it, and proves nothing of what it wrote itself. Empty for all other servers
- * @param isFiltered whether a replica leaves out tables: then it does not log all that it was sent
+ * @param last for each domain, the domain and server of its last transaction, such as {@code 0-1}
+ * @param numbers the highest sequence number for each domain and server
+ * @param isByFile whether the server replicates by file and position, and so may lack the GTIDs of older transactions
+ * @param unsent the domains that filters keep from reaching the server
+ * @param writer the {@code server_id} of a primary that also replicates, whose last logged transaction may come from
+ *     the very replica that it is compared with; empty for all other servers
+ * @param isFiltered whether the replica filters out tables, and so does not log every transaction that it receives
  * @param binlog the binary log of such a replica if it has {@code log_slave_updates}, which is all that its own
  *     replicas receive; null for all other servers
  */
@@ -33,20 +33,18 @@ public record MariaDbPosition(
         @Nullable MariaDbPosition binlog)
         implements Position {
     /**
-     * Reads transactions such as {@code 0-1-100}: domain, server, number.
+     * Parses MariaDB GTIDs such as {@code 0-1-100}: domain, server id, sequence number.
      *
-     * @param text the last one of each domain, with commas between them, and behind a semicolon those of each domain
-     *     and server in the binary log, which may be none
-     * @throws IllegalArgumentException if one is none
+     * @param text the last GTID of each domain, separated by commas, then a semicolon and {@code gtid_binlog_state}
+     * @throws IllegalArgumentException if the text has an invalid GTID
      */
     public static MariaDbPosition of(String text, boolean isByFile) {
         return of(text, isByFile, Math::max);
     }
 
     /**
-     * Reads the same of a server that leaves out domains of some of its sources. It notes what it leaves out as if it
-     * were applied, although another source may still have to send that. So the log counts, if it has anything of the
-     * same server.
+     * Parses the position of a multi-source replica with domain filters. Its {@code gtid_slave_pos} includes filtered
+     * transactions that another source may still have to send, so the numbers in the binary log take precedence.
      */
     static MariaDbPosition ofLog(String text, boolean isByFile) {
         return of(text, isByFile, (noted, logged) -> logged);
@@ -69,12 +67,12 @@ public record MariaDbPosition(
         return new MariaDbPosition(Map.copyOf(last), Map.copyOf(numbers), isByFile, Domains.NONE, "", false, null);
     }
 
-    /** The same position of a server that never gets these domains. */
+    /** Returns a copy of this position for a server that never receives the given domains. */
     MariaDbPosition lacking(Domains domains) {
         return new MariaDbPosition(last, numbers, isByFile, domains, writer, isFiltered, binlog);
     }
 
-    /** The same position of a replica that leaves out tables, or does not. */
+    /** Returns a copy of this position that records whether the replica filters out tables. */
     MariaDbPosition filtered(boolean leavesOutTables) {
         return new MariaDbPosition(last, numbers, isByFile, unsent, writer, leavesOutTables, binlog);
     }
@@ -107,12 +105,12 @@ public record MariaDbPosition(
                 Map.copyOf(allLast), Map.copyOf(allNumbers), isByFile, unsent, writer, isFiltered, binlog);
     }
 
-    /** The same position of a primary that also replicates. */
+    /** Returns a copy of this position for a primary that also replicates, with that primary's {@code server_id}. */
     MariaDbPosition by(String server) {
         return new MariaDbPosition(last, numbers, isByFile, unsent, server, isFiltered, binlog);
     }
 
-    /** Whoever has the last transaction of a domain has all that came before it there. */
+    /** A server that has the last transaction of a domain also has all earlier transactions of that domain. */
     @Override
     public boolean covers(Position other) {
         if (!(other instanceof MariaDbPosition position)) {
@@ -121,13 +119,13 @@ public record MariaDbPosition(
         return domainsBehind(position).isEmpty();
     }
 
-    /** The domains in which something is missing that the other position has. */
+    /** Returns the domains in which this position lacks transactions of the other position. */
     Set<String> domainsBehind(MariaDbPosition other) {
         Set<String> behind = new TreeSet<>();
         other.last.forEach((domain, server) -> {
             String writer = domain + "-" + other.writer;
             boolean lacksLast = numbers.getOrDefault(server, -1L) < other.numbers.getOrDefault(server, Long.MAX_VALUE);
-            // A server that does not log what it replicates may not know this number.
+            // A replica without log_slave_updates may not have the writer's sequence number at all.
             boolean lacksWritten = (!isFiltered || writer.equals(last.get(domain)))
                     && numbers.getOrDefault(writer, Long.MAX_VALUE) < other.numbers.getOrDefault(writer, -1L);
             if ((lacksLast || lacksWritten) && !unsent.contains(domain)) {
@@ -175,7 +173,7 @@ public record MariaDbPosition(
     }
 
     /**
-     * Only by the last ones of each domain. Of earlier ones, and of a deleted domain, a server may know nothing itself.
+     * Compares only the last transaction of each domain, because a server may forget older GTIDs and deleted domains.
      */
     @Override
     public boolean isAheadOf(Position other, String server) {
@@ -186,7 +184,10 @@ public record MariaDbPosition(
                                         < numbers.getOrDefault(counted, -1L));
     }
 
-    /** People give the same numbers to servers that have nothing to do with each other. */
+    /**
+     * Unrelated servers often have the same {@code server_id}, so only containing the whole position proves a shared
+     * history.
+     */
     @Override
     public boolean continues(Position other, Set<String> origins) {
         return other instanceof MariaDbPosition position && !position.last.isEmpty() && covers(position);
@@ -201,8 +202,8 @@ public record MariaDbPosition(
     }
 
     /**
-     * Domains are numbers that people choose, and that are the same everywhere where nobody did. A primary that has
-     * what the other one wrote in its own domain is no such case.
+     * Detects two primaries that write independently in the same domain, as happens with the default
+     * {@code gtid_domain_id}. That is the case if each lacks transactions of the other in that domain.
      */
     @Override
     public boolean isNumberedLike(Position other) {

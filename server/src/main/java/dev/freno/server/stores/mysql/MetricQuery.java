@@ -9,38 +9,45 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a MySQL store's hosts are asked for one metric: a statement of the operator's, or a query known by name whose
- * statement depends on the server that is asked.
+ * The query for one metric of a MySQL store: a configured SQL statement, or a built-in query whose SQL depends on the
+ * server.
  */
 public sealed interface MetricQuery {
-    /** What {@link #parse} makes this query of. */
+    /** Returns the configuration text from which {@link #parse} creates this query. */
     String text();
 
-    /** What it gives, as far as that can be told. */
+    /** Returns the kind of value that the query yields. For a custom statement, that is a guess. */
     Measure measure();
 
-    /** Whether it is known to say nothing of how far replicas are behind. */
+    /** Returns whether this is a built-in query that measures load rather than replication lag. */
     default boolean isLoad() {
         return this instanceof Named && measure() == Measure.NUMBER;
     }
 
-    /** A query that needs nothing but its name. */
+    /** A built-in metric query, which is configured by its name alone. */
     enum Named implements MetricQuery {
-        /** Seconds behind by the position of the primary. */
+        /** The lag in seconds, computed by comparing the replica's position with the primary's. */
         LAG("lag"),
-        /** What is asked where nothing is configured: the same where the primary can be asked, else {@link #REPLICATION_LAG}. */
+        /**
+         * The default query: the lag by position if the primary can be probed, and otherwise {@link #REPLICATION_LAG}.
+         */
         USUAL_LAG(""),
-        /** Seconds behind, as the server's replication status tells them. */
+        /** The lag that the replica reports in {@code Seconds_Behind_Source}. */
         REPLICATION_LAG("replication-lag"),
-        /** The same where nothing is configured, and positions cannot keep the threshold. It has no name of its own. */
+        /**
+         * {@code Seconds_Behind_Source} as the default query, if the threshold is too low to be proven from positions.
+         */
         COARSE_LAG("replication-lag"),
-        /** Seconds behind with microseconds, from the tables of MySQL's performance schema. */
+        /** The lag with microsecond precision, from the replication tables of MySQL's performance schema. */
         PERFORMANCE_SCHEMA_LAG("performance-schema-lag"),
-        /** How many threads execute a statement, that of the probe included. */
+        /** The status variable {@code Threads_running}, which includes the probe's own thread. */
         THREADS_RUNNING("threads-running"),
-        /** How many sessions of the primary work at a time: see {@link dev.freno.server.stores.probe.BusySessions}. */
+        /**
+         * The average number of executing sessions on the primary: see
+         * {@link dev.freno.server.stores.probe.BusySessions}.
+         */
         BUSY("busy"),
-        /** How many transactions' undo logs InnoDB has not purged yet. */
+        /** InnoDB's history list length: the number of transactions whose undo logs have not been purged yet. */
         HISTORY_LIST_LENGTH("history-list-length");
 
         private final String text;
@@ -71,11 +78,10 @@ public sealed interface MetricQuery {
     }
 
     /**
-     * The age of the newest row of a table into which the primary writes the time, as pt-heartbeat does.
+     * The age of the newest row in a heartbeat table, such as that of pt-heartbeat.
      *
-     * @param table where it is
-     * @param utc whether the times are UTC, else they are in the server's time zone
-     * @param writer the {@code server_id} of the one whose rows count; null where all do
+     * @param utc whether the timestamps are in UTC instead of the server's time zone
+     * @param writer the {@code server_id} whose rows count; null for all rows
      */
     record Heartbeat(TableName table, boolean utc, @Nullable Long writer) implements MetricQuery {
         private static final String LOCAL_PREFIX = "heartbeat:";
@@ -110,27 +116,30 @@ public sealed interface MetricQuery {
     }
 
     /**
-     * A statement that answers with one row of one number.
+     * A custom {@code SELECT} that returns one row with one number.
      *
-     * @param isAge whether the operator says that this is the age of the newest thing that a host has applied
+     * @param isAge whether {@code MetricIsAge} declares the number to be the age of the host's newest applied change
      */
     record Select(String text, boolean isAge) implements MetricQuery {
         private static final Pattern COMPARES_TIMES =
                 Pattern.compile("timestamp|timediff|time_to_sec|seconds", Pattern.CASE_INSENSITIVE);
 
-        /** One of which nobody says that it is an age. */
+        /** Creates a custom query whose result is not declared to be an age. */
         public Select(String text) {
             this(text, false);
         }
 
-        /** Whoever compares times asks for a lag, and those are in seconds. */
+        /** A statement that mentions timestamps or seconds is assumed to return a lag in seconds. */
         @Override
         public Measure measure() {
             return isAge ? Measure.AGE : COMPARES_TIMES.matcher(text).find() ? Measure.SECONDS : Measure.NUMBER;
         }
     }
 
-    /** A statement that answers with one row of a name and a number, as {@code show global status like …} does. */
+    /**
+     * A custom {@code SHOW} statement that returns one row with a name and a number, like
+     * {@code SHOW GLOBAL STATUS LIKE}.
+     */
     record Show(String text) implements MetricQuery {
         @Override
         public Measure measure() {
@@ -139,10 +148,10 @@ public sealed interface MetricQuery {
     }
 
     /**
-     * Reads a configured {@code MetricQuery}: a name, or {@code select …}, {@code with …} or {@code show …}, in any case,
-     * after any blanks. Empty is {@link Named#USUAL_LAG}.
+     * Parses a configured {@code MetricQuery}: a built-in name, or a {@code SELECT}, {@code WITH} or {@code SHOW}
+     * statement, ignoring case. An empty text means {@link Named#USUAL_LAG}.
      *
-     * @throws IllegalArgumentException naming the text, if it is none of these
+     * @throws IllegalArgumentException if the text is none of these
      */
     static MetricQuery parse(String text) {
         String query = text.strip();
@@ -164,8 +173,8 @@ public sealed interface MetricQuery {
     }
 
     /**
-     * A table and its schema, as they are written, and safe to be quoted: letters, digits, {@code _}, {@code $} and
-     * {@code -}, at most 64 characters each.
+     * A schema and table name that are safe to quote: letters, digits, {@code _}, {@code $} and {@code -}, at most 64
+     * characters each.
      */
     record TableName(String schema, String table) {
         private static final String NAME = "([\\p{L}\\p{N}_$-]{1,64})";
@@ -176,9 +185,9 @@ public sealed interface MetricQuery {
         }
 
         /**
-         * Reads {@code schema.table}.
+         * Parses {@code schema.table}.
          *
-         * @throws IllegalArgumentException naming the text, if it is not that
+         * @throws IllegalArgumentException if the text has another form
          */
         static TableName parse(String text) {
             Matcher parts = parts(text);
@@ -195,7 +204,7 @@ public sealed interface MetricQuery {
             return parts;
         }
 
-        /** The name as it stands in a statement. */
+        /** Returns the qualified name in backticks, for use in SQL. */
         public String quoted() {
             return "`" + schema + "`.`" + table + "`";
         }

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** MySQL and MariaDB, as {@code Stores.MySQL} configures them. */
+/** Reads the configuration of MySQL and MariaDB stores from {@code Stores.MySQL}. */
 public final class MySqlKind implements StoreKind {
     private static final int DEFAULT_PORT = 3306;
 
     /**
-     * The lowest threshold in seconds for which positions are asked: the age of an answer alone may be 0.01 s, so that a lower one would
-     * have freno refuse for ever. Above it, a healthy store is refused now and then, and never allowed wrongly.
+     * The lowest threshold, in seconds, for which lag is computed from positions. A probe result alone may be 0.01 s
+     * old, so a lower threshold would refuse forever. Just above it, a healthy store is refused now and then, but never
+     * allowed wrongly.
      */
     static final double LEAST_PROVEN = 0.02;
 
@@ -36,7 +37,7 @@ public final class MySqlKind implements StoreKind {
         return "MariaDB";
     }
 
-    /** As in the original, 0 is the usual port. */
+    /** As in the original freno, port 0 means the default port 3306. */
     @Override
     public int port(Section store) {
         int port = store.integer("Port");
@@ -66,7 +67,10 @@ public final class MySqlKind implements StoreKind {
         return store.maybe("Primary", text -> InstanceKey.parse(text, port(store)));
     }
 
-    /** What a metric without a query of its own asks for: the load that it is named after, else what the store asks for, which is usually the lag. */
+    /**
+     * Returns a metric's configured query. Without one, a metric named after a built-in load metric uses that query,
+     * and any other metric inherits the store's query, which is usually the lag.
+     */
     private static MetricQuery configured(Section metric, @Nullable String name) {
         MetricQuery query = metric.parsed("MetricQuery", MetricQuery.Named.USUAL_LAG, text -> MetricQuery.parse(text));
         if (name == null || metric.has("MetricQuery")) {
@@ -80,7 +84,7 @@ public final class MySqlKind implements StoreKind {
         return MetricQuery.Named.find(name).filter(MetricQuery::isLoad).orElse(query);
     }
 
-    /** @param name null for the only metric of a store that names none */
+    /** @param name the metric's name; null if the store has no {@code Metrics} section */
     private static MetricQuery query(Section metric, @Nullable String name) {
         MetricQuery query = configured(metric, name);
         if (query == MetricQuery.Named.USUAL_LAG

@@ -11,15 +11,18 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the metrics of a server. For one connection. */
+/** Reads the metrics of a MySQL or MariaDB server. One instance per connection. */
 final class MySqlMetrics {
     private static final String THREADS = "show global status like 'Threads_running'";
     private static final String HISTORY = "show global status like 'Innodb_history_list_length'";
-    /** MySQL does not show it among the status variables. */
+    /** Reads the history list length on MySQL, which unlike MariaDB has no status variable for it. */
     private static final String MYSQL_HISTORY =
             "select status, `count` from information_schema.innodb_metrics where name = 'trx_rseg_history_len'";
 
-    /** Without the right PROCESS, the second count fails, while the first would be 0. */
+    /**
+     * Counts the busy sessions. Without the PROCESS privilege, reading {@code innodb_trx} fails instead of giving a
+     * wrong 0.
+     */
     private static final String BUSY = """
             select greatest(0,
               (select count(*) from information_schema.processlist
@@ -36,7 +39,7 @@ final class MySqlMetrics {
     private final BusySessions busy = new BusySessions();
     private boolean showsHistory = true;
 
-    /** @param heartbeats of this server, also from earlier connections */
+    /** @param heartbeats this server's heartbeat readers, which are kept across connections */
     MySqlMetrics(
             MySqlConnection connection,
             ServerDialect dialect,
@@ -49,8 +52,8 @@ final class MySqlMetrics {
     }
 
     /**
-     * Null if the answer is no reading yet: Aurora's lag needs two, and the lag behind a new source is of use only once
-     * that is known.
+     * Reads a metric. Returns null if there is no reading yet: Aurora's lag needs two samples, and the lag behind a new
+     * source counts only after the store has seen that source.
      */
     @Nullable Reading read(MetricQuery query, long at) throws SQLException {
         return switch (query) {
@@ -61,7 +64,8 @@ final class MySqlMetrics {
             case MetricQuery.Named named ->
                 switch (named) {
                     case LAG, USUAL_LAG -> {
-                        // A whole cluster can follow a server outside of it.
+                        // An Aurora cluster can also replicate from an external server, so read the replication status
+                        // first.
                         ReplicationStatus status = dialect.status();
                         if (status.isEmpty() && replication.cluster() == ClusterKind.AURORA) {
                             yield auroraLag.ask(connection, at);

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A MySQL or MariaDB server, asked over one connection. It decides what a refusal by the server means. */
+/** A session with a MySQL or MariaDB server. It runs the probes, and converts SQL errors into failures. */
 final class MySqlServer extends SqlSession {
     /**
-     * How long the first connection without the rights that it needs is kept: a server gives global rights only to
-     * connections that are made after they were granted. Each further one is kept twice as long.
+     * For how long a connection that lacks privileges is kept before reconnecting. Global privileges apply only to
+     * connections opened after the {@code GRANT}. The time doubles with each such connection.
      */
     static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -41,10 +41,10 @@ final class MySqlServer extends SqlSession {
     private long deniedSinceNanos = NEVER;
 
     /**
-     * What is known from earlier connections and from other servers of the store.
+     * The state that a session shares with earlier connections and with the store's other servers.
      *
-     * @param heartbeats of this server
-     * @param patienceNanos how long its next connection is kept that lacks rights
+     * @param heartbeats this server's heartbeat readers
+     * @param patienceNanos for how long to keep this server's next connection if it lacks privileges
      */
     record Shared(
             Map<MetricQuery.Heartbeat, HeartbeatWatch> heartbeats,
@@ -53,9 +53,9 @@ final class MySqlServer extends SqlSession {
             AtomicLong patienceNanos) {}
 
     /**
-     * A server that was just connected.
+     * Creates the session for a new connection.
      *
-     * @param isPrimaryConfigured whether the store knows its primary, so that the server need not say whom it follows
+     * @param isPrimaryConfigured whether {@code Primary} is configured, so that the replication status is optional
      */
     MySqlServer(
             InstanceKey address,
@@ -124,7 +124,7 @@ final class MySqlServer extends SqlSession {
         return true;
     }
 
-    /** An operator may have granted what is missing. */
+    /** Also resets the reconnect delay, because an operator may have granted the missing privileges. */
     @Override
     public void tryAgain() {
         super.tryAgain();

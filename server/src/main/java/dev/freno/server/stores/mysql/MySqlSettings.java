@@ -26,10 +26,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the hosts of a MySQL store are asked.
+ * The login and the metric queries of a MySQL store.
  *
- * @param primary the primary; null where the servers tell who that is
- * @param queries what is asked for each metric, in the order of the store's metrics
+ * @param primary the configured primary; null if it is found from the replication status
+ * @param queries the query of each metric, in the order of the store's metrics
  * @param logins replace the user, the password and the TLS settings; null if the configuration's apply
  */
 public record MySqlSettings(
@@ -41,10 +41,10 @@ public record MySqlSettings(
         List<MetricQuery> queries,
         @Nullable ServerLogins logins)
         implements ServerSettings {
-    /** The largest answer that is taken: 170 channels or more. */
+    /** The size limit of a query result, which is enough for the status of at least 170 replication channels. */
     static final int MAX_ANSWER_BYTES = 512 << 10;
 
-    /** Hosts come and go under ever new addresses. */
+    /** Limits the remembered servers, which would grow forever where hosts keep getting new addresses. */
     private static final int MAX_REMEMBERED = 10_000;
 
     private static final String SCHEMA = "information_schema";
@@ -85,7 +85,7 @@ public record MySqlSettings(
         }
         return new KindMetric(
                 query.measure(),
-                // The primary may be listed, and has no lag.
+                // Replication lag is read only on replicas, because the store may also list the primary.
                 lag(place) == Lag.OF_THE_SERVER && query != MetricQuery.Named.COARSE_LAG ? Ask.ALL : Ask.REPLICAS,
                 Double.NaN,
                 Duration.ZERO,
@@ -122,9 +122,10 @@ public record MySqlSettings(
     }
 
     /**
-     * @param heartbeats what is known of the writers of each heartbeat, by the server that was asked; outlives
-     *     connections and reloads
-     * @param patienceNanos by server, how long its next connection is kept that lacks rights
+     * Connects to the servers of one MySQL store, and holds the state that their sessions share.
+     *
+     * @param heartbeats the readers of each heartbeat table by server, kept across connections and reloads
+     * @param patienceNanos for each server, how long to keep its next connection if that lacks privileges
      */
     record Connecting(
             MySqlLogin login,

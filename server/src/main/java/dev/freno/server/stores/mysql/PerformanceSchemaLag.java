@@ -12,19 +12,23 @@ import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the lag from the replication tables of MySQL's performance schema (see the manual's "Performance Schema Replication
- * Tables"): for each channel the age of the oldest transaction that has arrived and is not applied, counted from its commit
- * at its origin; 0 when all is applied. The worst channel counts, and one that stands still has no lag to tell.
+ * Computes lag from the replication tables of MySQL's performance schema. A channel's lag is the time since the
+ * original commit of its oldest transaction that is received but not applied, or 0 if there is none. The worst channel
+ * counts, and a stopped channel is a failure.
  *
- * <p>The receiver queues a transaction, the coordinator schedules it, a worker applies it, and each shows its commit time
- * meanwhile. In between it waits in the relay log, where no table shows it, and with a {@code SOURCE_DELAY} it waits there
- * nearly all the time: idle threads do not prove that all is applied. That is told by GTIDs, or without them by the commit
- * times of the last transaction queued and of the last one applied. The age of what waits is then that of the last one
- * queued, if it alone is missing, or else at most that of the last one applied. The tables are not read at one instant: a
- * transaction that moves on meanwhile may be counted though it is done, never the other way round. Pure.
+ * <p>The receiver, the coordinator and the workers each show the commit time of their current transaction. No table
+ * shows the transactions in the relay log, where they spend most of their time with {@code SOURCE_DELAY}, so idle
+ * threads do not prove that everything is applied. Instead the GTID sets are compared, or without GTIDs the commit
+ * times of the last queued and the last applied transaction. If only the last queued transaction is missing, its age is
+ * the lag; otherwise the age of the last applied one is an upper bound.
+ *
+ * <p>The tables are not read atomically. That can overstate the lag, but never understate it.
  */
 final class PerformanceSchemaLag {
-    /** Ages are in microseconds; NULL where there is no transaction, or no commit time, as of a source before 8.0.1. */
+    /**
+     * Ages are in microseconds. They are NULL without a transaction, or if the source is older than 8.0.1 and sends no
+     * commit time.
+     */
     private static final String SQL = """
             select /*+ set_var(time_zone = '+00:00') */ r.channel_name channel,
               r.service_state receiver, a.service_state applier,
@@ -68,7 +72,7 @@ final class PerformanceSchemaLag {
         this.channel = channel;
     }
 
-    /** Asks a server, which may not have such tables, whatever its version is said to be. */
+    /** Reads the lag, and returns a failure if the server lacks the tables, whatever version it reports. */
     static Reading ask(MySqlConnection connection, long atNanos) throws SQLException {
         try {
             return lag(connection.query(SQL), atNanos);
@@ -84,7 +88,7 @@ final class PerformanceSchemaLag {
         }
     }
 
-    /** The lag in seconds, or why it is not known. */
+    /** Returns the lag in seconds of the worst replication channel, or a failure. */
     static Reading lag(Table channels, long atNanos) {
         return ReplicationStatus.worst(
                 channels,
@@ -127,8 +131,8 @@ final class PerformanceSchemaLag {
     }
 
     /**
-     * What remains of the delay counts from the commit, rounded up to whole seconds, to now, rounded down: the age is at most
-     * this, and less than that of the last one applied.
+     * Returns an upper bound for the age of a transaction that waits for {@code SOURCE_DELAY}. The remaining delay is
+     * in whole seconds, so the bound allows for rounding, and is capped at the age of the last applied transaction.
      */
     private double delayed(double remaining) {
         double atMost = number("desired_delay") - remaining + 1 + age("fraction");

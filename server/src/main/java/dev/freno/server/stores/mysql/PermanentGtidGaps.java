@@ -7,56 +7,57 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions that a MySQL replica lacks for good although it has later ones of the same server. They are no lag,
- * since waiting does not help.
+ * Finds the gaps in a MySQL replica's GTID set that will never be filled. They do not count as lag, because waiting
+ * does not help.
  *
- * <p>Replicas that apply in parallel have such gaps all the time, for a moment, and those are lag. So a gap counts as
- * one for good only if no channel can fill it any more:
+ * <p>Parallel appliers create short-lived gaps all the time, and those are lag. So a gap is permanent only if no
+ * channel can fill it:
  *
  * <ul>
- * <li>By file and position, a replica gets what comes in its source's log from that place on. Once it has applied
- * everything up to where the log ended when the source had a transaction, it has that one, or does not get it.
- * <li>With auto-position, the source sends all that is missing. So only what the source itself lacks for good does not
- * come.
- *   <li>A source that follows nobody and does not have a transaction never gets it.
+ *   <li>By file and position: the replica has passed binlog coordinates at which the source had the transaction.
+ *   <li>With auto-position: the source itself lacks the transaction permanently.
+ *   <li>The source has no source of its own, and lacks the transaction.
  * </ul>
  *
- * <p>Of one store. Thread-safe.
+ * <p>One instance per store. Thread-safe.
  */
 final class PermanentGtidGaps {
-    /** What a server said longer ago may have changed since. */
+    /** A server's recorded state is ignored if its last probe is older than this. */
     private static final long OLD_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Servers come and go. */
+    /** Limits the remembered servers, which would grow forever as servers are replaced. */
     private static final int MAX_REMEMBERED = 10_000;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
 
-    /** By their {@code server_uuid}. */
+    /** The state of each server, by {@code server_uuid}. */
     private final Map<String, Server> servers = new HashMap<>();
 
     /**
-     * From whom a replica gets its changes.
+     * A replication channel of a MySQL replica.
      *
-     * @param name of the channel
-     * @param source the {@code server_uuid}
-     * @param applied up to where in the source's log everything is applied; null with auto-position
+     * @param name the channel's name
+     * @param source the source's {@code server_uuid}
+     * @param applied the source's binlog coordinates up to which everything is applied; null with auto-position
      */
     record Channel(String name, String source, @Nullable BinlogCoordinates applied) {}
 
-    /** What a server had executed when its binary log ended there, or before. */
+    /**
+     * A server's executed GTID set, with binlog coordinates that were read after it and so include all of its
+     * transactions.
+     */
     record LogEnd(GtidSet executed, BinlogCoordinates log) {}
 
     /**
-     * How far a channel by file and position has come.
+     * The progress of a channel that replicates by file and position.
      *
-     * @param next what it is to reach; null while the source has told nothing
-     * @param passed what the source had at a place that the channel has reached
+     * @param next the sample of the source's log end that the channel must reach next; null if there is no sample yet
+     * @param passed the source's GTID set at the last sample that the channel has reached
      */
     private record Progress(
             BinlogCoordinates applied, @Nullable LogEnd next, GtidSet passed) {
         static Progress after(@Nullable Progress before, BinlogCoordinates applied, @Nullable LogEnd latest) {
-            // A replica that is sent back in the log may get what it lacked.
+            // Start over if the replica was repositioned to an earlier offset, because it may now get what it lacked.
             Progress known = before != null && applied.covers(before.applied)
                     ? before
                     : new Progress(applied, latest, GtidSet.NONE);
@@ -71,21 +72,24 @@ final class PermanentGtidGaps {
     }
 
     private static final class Server {
-        /** When its log was last of interest. */
+        /** When a replica last needed this server's binlog coordinates. */
         long neededNanos = NEVER;
 
-        /** When it last told any of what follows. */
+        /** When a probe last updated this server's log end or permanent gaps. */
         long toldNanos = NEVER;
 
         @Nullable LogEnd end;
 
         boolean followsNobody;
         GtidSet lacking = GtidSet.NONE;
-        /** By the name of the channel and its source. */
+        /** The progress of each channel by file and position, keyed by channel name and source. */
         Map<String, Progress> channels = Map.of();
     }
 
-    /** A replica has told how far it has come. Returns what it lacks for good. */
+    /**
+     * Records a replica's executed GTID set and channels, and returns the transactions that the replica will never
+     * receive.
+     */
     synchronized GtidSet of(String replica, GtidSet executed, List<Channel> channels, long nowNanos) {
         Server its = server(replica);
         if (channels.size() == 1 && channels.getFirst().applied != null) {
@@ -120,7 +124,8 @@ final class PermanentGtidGaps {
     }
 
     /**
-     * What its source had at a place that the replica has reached, it can only have got in another way, such as a dump.
+     * Returns the permanent gaps of a replica with one channel by file and position: the GTIDs that it lacks although
+     * it has passed them in the source's log, as after loading a dump.
      */
     private GtidSet ofOneByFile(
             Server its, GtidSet executed, Channel channel, BinlogCoordinates applied, long nowNanos) {
@@ -134,13 +139,15 @@ final class PermanentGtidGaps {
         return its.lacking;
     }
 
-    /** Whether a server has to be asked where its log ends, because a replica of it has gaps. */
+    /**
+     * Returns whether a server's binlog coordinates must be probed, because a replica has gaps or replicates by file.
+     */
     synchronized boolean needsLogOf(String server, long nowNanos) {
         Server known = servers.get(server);
         return known != null && nowNanos - known.neededNanos < OLD_NANOS;
     }
 
-    /** A server has told where its log ends. */
+    /** Records a server's executed GTID set and the end of its binary log. */
     synchronized void logEnds(String server, LogEnd end, boolean followsNobody, long nowNanos) {
         Server its = server(server);
         its.end = end;

@@ -4,17 +4,17 @@ import dev.freno.core.position.Position;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The latest position of a server. Its text can be long, and is parsed only if it has changed. */
+/** Caches a server's last parsed position, because the GTID text can be long and often has not changed. */
 final class PositionCache {
     private String text = "";
     private boolean isByFile;
     private @Nullable Position position;
 
     /**
-     * The position that a server reports.
+     * Parses a position, or returns the cached one if the text has not changed.
      *
      * @param isByFile whether the server replicates by file and position
-     * @param parser makes a position of the text and {@code isByFile}
+     * @param parser converts the text and {@code isByFile} into a position
      */
     Position parse(String latestText, boolean isByFile, BiFunction<String, Boolean, Position> parser) {
         Position known = position;

@@ -19,9 +19,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a server whom it follows, and how far it has come. For one connection. */
+/** Reads the replication sources and the position of a MySQL or MariaDB server. One instance per connection. */
 final class Replication {
-    /** For how long the state of a server is reused, except for its position. */
+    /** How often the full replication status is read. In between, only the position is read. */
     private static final Duration WHOLE = Duration.ofSeconds(1);
 
     private static final String GTID_MODE = "select @@global.gtid_mode";
@@ -42,19 +42,23 @@ final class Replication {
     private @Nullable ClusterKind cluster;
     private long clusterNanos;
 
-    /** The sources in the replication status when {@link #state} was read: without the other members of a cluster. */
+    /**
+     * The source addresses in the last replication status, which exclude the other members of a Galera cluster or
+     * group.
+     */
     private Set<InstanceKey> followed = Set.of();
 
     private @Nullable ServerState state;
     private long wholeNanos;
-    /** Asks for the position of the server alone; null if that takes the whole state. */
+    /** The query that reads only the server's position; null if each probe must read the full replication status. */
     private @Nullable Question<Position> positionAlone;
 
     /**
-     * The replication of the server at this address.
+     * Creates the reader for one connection.
      *
-     * @param gaps what is known of all servers of the store, as is {@code unsent}
-     * @param isPrimaryConfigured whether the store knows its primary, so that the server need not say whom it follows
+     * @param gaps the permanent GTID gaps of all servers of the store
+     * @param unsent the filtered GTID domains of all servers of the store
+     * @param isPrimaryConfigured whether {@code Primary} is configured, so that the replication status is optional
      */
     Replication(
             InstanceKey address,
@@ -73,7 +77,10 @@ final class Replication {
         this.moments = moments;
     }
 
-    /** A running server can become a member of a group, so one that is in no cluster is asked again once a second. */
+    /**
+     * Returns the server's cluster kind. A running server can join a group, so a server in no cluster is probed again
+     * each second.
+     */
     ClusterKind cluster() throws SQLException {
         long now = moments.now().nanos();
         ClusterKind known = cluster;
@@ -86,8 +93,8 @@ final class Replication {
     }
 
     /**
-     * The whole state is long. It is read once a second, and only the position in between. If somebody has written to
-     * the server itself, it is read at once: the server may be the primary now, and others lack what was written.
+     * Returns the server's replication state. The full status is large, so it is read once a second, and only the
+     * position in between. A local write triggers a full read at once, because the server may have been promoted.
      */
     ServerState state() throws SQLException {
         long now = moments.now().nanos();
@@ -107,7 +114,7 @@ final class Replication {
         return latest;
     }
 
-    /** Whether these are the sources of the last {@link #state}. If not, the next one has them. */
+    /** Returns whether the last replication state had these sources. If not, the next probe reads the full status. */
     boolean hasReported(List<ServerState.Source> sources) {
         if (state == null || followed.equals(addresses(sources))) {
             return true;
@@ -127,7 +134,7 @@ final class Replication {
         try {
             status = dialect.status();
         } catch (SQLException refused) {
-            // If the primary is configured, the position alone is enough.
+            // If the primary is configured, the GTID position is enough, and reading it needs no privilege.
             Position applied =
                     isPrimaryConfigured && MySqlFailure.of(refused).kind() == FailureKind.AUTH ? gtids() : null;
             if (applied == null) {
@@ -138,7 +145,7 @@ final class Replication {
         followed = addresses(status.sources());
         if (!status.isEmpty()) {
             ServerState replica = dialect.isMariaDb() ? mariaDbReplica(id, status) : mySqlReplica(id, status);
-            // Asked only once: a running server does not become such a node.
+            // Detected only once, because a running server cannot become a Galera node.
             if ((cluster == null ? cluster() : cluster) != ClusterKind.GALERA) {
                 return replica;
             }
@@ -157,7 +164,7 @@ final class Replication {
         };
     }
 
-    /** How far the server has come, which every account may read; null if it has no GTIDs. */
+    /** Reads the server's GTID position, which needs no privilege; null if the server does not use GTIDs. */
     private @Nullable Position gtids() throws SQLException {
         boolean isMariaDb = dialect.isMariaDb();
         if (!isMariaDb && !hasGtids()) {
@@ -178,12 +185,11 @@ final class Replication {
         boolean isByFile = status.text("Using_Gtid").equalsIgnoreCase("No");
         boolean choosesDomains = status.choosesDomains();
         if (choosesDomains && !status.isRunning()) {
-            // What one source has written may be noted as applied, because another one has sent it and it was left out
-            // there.
+            // gtid_slave_pos is unreliable here: a running channel that filters a domain records its GTIDs as applied.
             return new ServerState(
                     id, status.sources(), null, false, status.note(), FailureKind.REPLICATION_BROKEN, null, null, null);
         }
-        // The column Gtid_Slave_Pos of the status has what the replica wrote itself.
+        // Query the variables, because the status column Gtid_Slave_Pos includes the replica's own writes.
         String sql = choosesDomains ? MARIADB_LOGGED : MARIADB_APPLIED;
         String text = connection.query(sql).firstText(0);
         if (text.isEmpty()) {
@@ -218,7 +224,7 @@ final class Replication {
         GtidSet executed =
                 ((GtidSet) positions.parse(status.text("Executed_Gtid_Set"), isByFile, GtidSet::ofMySql)).at(place);
         reportLogEnd(id, false);
-        // One by file and position may have come by a dump to what it has no GTIDs of.
+        // A replica by file and position may have loaded older data from a dump, without its GTIDs.
         GtidSet lacking = (executed.gaps().isEmpty() && !isByFile) || cluster() != ClusterKind.NONE
                 ? GtidSet.NONE
                 : gaps.of(id, executed, channels, moments.now().nanos());
@@ -226,21 +232,20 @@ final class Replication {
             positionAlone = () -> positions.parse(connection.query(EXECUTED).firstText(0), isByFile, GtidSet::ofMySql);
             return new ServerState(id, status.sources(), executed, false, status.note());
         }
-        // Here the whole state is read each time: it has the place in the log, and as soon as an operator has the
-        // replica
-        // get what it lacks, that is missing.
+        // Read the full status in every probe here. It has the binlog coordinates, and shows at once if an operator
+        // repositions the replica to fill the gap.
         GtidSet unfilled = lacking.intersect(executed.gaps());
         Note note = unfilled.isEmpty() ? null : Note.of("it lacks " + unfilled.shown() + " for good");
         return new ServerState(id, status.sources(), executed.union(lacking), false, Note.all(status.note(), note));
     }
 
-    /** Gives the replicas of a MySQL server the end of its log, if one of them needs it. */
+    /** Records the end of a MySQL server's binary log, if a replica needs it to find permanent GTID gaps. */
     private void reportLogEnd(String id, boolean followsNobody) throws SQLException {
         long now = moments.now().nanos();
         if (dialect.isMariaDb() || !gaps.needsLogOf(id, now)) {
             return;
         }
-        // In this order: what is executed is in the log.
+        // Read the GTID set first, so that all of its transactions lie before the coordinates.
         GtidSet executed = GtidSet.ofMySql(connection.query(EXECUTED).firstText(0), false);
         BinlogCoordinates log = logEnd();
         if (log != null) {
@@ -248,7 +253,9 @@ final class Replication {
         }
     }
 
-    /** Null if the server has no log, or does not show it. Then a replica is behind by all that it lacks. */
+    /**
+     * Reads the end of the binary log; null if there is no log or the query is denied. All GTID gaps then count as lag.
+     */
     private @Nullable BinlogCoordinates logEnd() throws SQLException {
         try {
             return dialect.logEnd();
@@ -260,7 +267,7 @@ final class Replication {
         }
     }
 
-    /** How far a primary has come in writing. */
+    /** Reads a primary's write position and its {@code read_only} setting. */
     LatestWrite latestWrite() throws SQLException {
         if (cluster() == ClusterKind.GALERA) {
             Position galera = GaleraNode.position(connection);

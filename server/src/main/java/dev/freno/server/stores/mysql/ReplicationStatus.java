@@ -24,12 +24,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server says of its replication channels, by column name, because names and order differ by server and version
- * (see the manuals of {@code SHOW REPLICA STATUS}). A server that replicates from several sources lags as far as the
- * worst of them. Pure.
+ * The parsed result of {@code SHOW REPLICA STATUS}. Columns are found by name, because their names and order differ
+ * between servers and versions. A multi-source replica has the lag of its worst channel.
  *
- * @param host of a server on another machine than freno's, by which freno reaches it: its loopback addresses are there.
- *     Else null
+ * @param host the server's host name if it runs on another machine than freno, otherwise null. It replaces loopback
+ *     addresses of sources
  */
 record ReplicationStatus(Table table, @Nullable String host) {
     private static final String REPLICA = "SHOW REPLICA STATUS";
@@ -37,35 +36,45 @@ record ReplicationStatus(Table table, @Nullable String host) {
     private static final String ALL_REPLICAS = "SHOW ALL REPLICAS STATUS";
     private static final String ALL_SLAVES = "SHOW ALL SLAVES STATUS";
 
-    /** On RDS accounts cannot have the right that MariaDB demands since 10.5, and may call this. */
+    /**
+     * The procedure that returns the replication status on RDS, where accounts cannot get the privilege that MariaDB
+     * 10.5 requires.
+     */
     static final String OF_RDS = "CALL mysql.rds_replica_status";
 
-    /** So the channels are named by which a MySQL group replicates within itself. */
+    /** The name prefix of the internal channels of Group Replication. */
     private static final String OF_GROUP = "group_replication_";
 
-    /** The state of an applier that a session holds up. MySQL does not have that of its parallel workers here. */
+    /**
+     * Matches the state of an applier that is blocked by a lock. MySQL does not show its parallel workers in this
+     * column.
+     */
     private static final Pattern WAITS_FOR_LOCK = Pattern.compile("Waiting for .* lock");
 
-    /** So servers say it, with one number for all that keeps the receiver from its work. */
+    /**
+     * Matches the error for a duplicate {@code server_id} or {@code server_uuid}, which has no error number of its own.
+     */
     private static final Pattern SAME_ID = Pattern.compile("equal MySQL server|same server_uuid/server_id");
 
-    /** The primary has this number for all that keeps it from sending its log. */
+    /**
+     * The error with which a source reports that it cannot send its binary log, for example because the log was purged.
+     */
     private static final String LOG_ERROR = "fatal error 1236";
 
     private static final int MAX_SHOWN = 120;
 
-    /** Of a server on this machine. */
+    /** Creates the status of a server that runs on the same machine as freno. */
     ReplicationStatus(Table table) {
         this(table, null);
     }
 
     /**
-     * The statements that show the status, to be tried in this order. MySQL renamed it in 8.0.22 and dropped the old
-     * name in 8.4; MariaDB has a form of its own that shows all sources.
+     * Returns the statements for the replication status, in the order to try. MySQL renamed {@code SHOW SLAVE STATUS}
+     * in 8.0.22 and dropped it in 8.4; MariaDB needs {@code ALL} to show every channel.
      */
     static List<String> statements(ServerVersion version, boolean mariaDb) {
         if (mariaDb) {
-            // The version may be one of MySQL, if the greeting was a proxy's.
+            // The version may be a MySQL version if the handshake came from a proxy.
             return version.mariaDb() && !version.isAtLeast(10, 5, 1)
                     ? List.of(ALL_SLAVES, SLAVE)
                     : List.of(ALL_REPLICAS, ALL_SLAVES, SLAVE);
@@ -74,17 +83,17 @@ record ReplicationStatus(Table table, @Nullable String host) {
     }
 
     /**
-     * Whether it was MariaDB that answered, by its columns.
+     * Returns whether the columns of a replication status are MariaDB's.
      *
-     * @param otherwise where they do not show it
+     * @param otherwise the result if the columns do not identify the server
      */
     static boolean isOfMariaDb(Table answer, boolean otherwise) {
         return answer.column("Using_Gtid") >= 0 || (otherwise && answer.column("Auto_Position") < 0);
     }
 
     /**
-     * What the server answered, without what says nothing: the channels within a group, which some versions show and
-     * which have no source, and those that were set up once and never used, where another one is in use.
+     * Creates the status from a query result. Drops the internal channels of Group Replication, and drops channels that
+     * were never used if another channel is in use.
      */
     static ReplicationStatus of(Table answer, @Nullable String host) {
         List<@Nullable Object[]> all = answer.rows().stream()
@@ -109,16 +118,17 @@ record ReplicationStatus(Table table, @Nullable String host) {
         return table.rows().stream().map(row -> new Channel(table, row));
     }
 
-    /** Whether anything comes from a source now. */
+    /** Returns whether the receiver (I/O) thread of any channel is running. */
     boolean receives() {
         return channels().anyMatch(channel -> channel.receiver().equalsIgnoreCase("Yes"));
     }
 
-    /** Whom the server follows. */
+    /** Returns the replication source of each channel. */
     List<Source> sources() {
         List<Source> sources = new ArrayList<>();
         channels().forEach(channel -> {
-            // Tools detach a replica by slashes before the name: it lacks what that source writes.
+            // Tools detach a replica by prefixing the host name with slashes. The replica still lags behind that
+            // source.
             String named = channel.text("Source_Host", "Master_Host").replaceFirst("^/+", "");
             String address = host != null && GroupSettings.isLoopback(named) ? host : named;
             String port = channel.text("Source_Port", "Master_Port");
@@ -132,13 +142,16 @@ record ReplicationStatus(Table table, @Nullable String host) {
                         channel.isUsed(),
                         channel.receiver().equalsIgnoreCase("Yes")));
             } catch (IllegalArgumentException noHost) {
-                // A channel within the server itself, such as those of a group.
+                // The channel has no valid source address, like the internal channels of Group Replication.
             }
         });
         return sources;
     }
 
-    /** How MySQL's channels have come along. */
+    /**
+     * Returns each MySQL channel with its source and, if it replicates by file and position, its applied binlog
+     * coordinates.
+     */
     List<PermanentGtidGaps.Channel> progress() {
         return channels()
                 .map(channel -> {
@@ -154,7 +167,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
                 .toList();
     }
 
-    /** What MariaDB's channels leave out. */
+    /** Returns each MariaDB channel with the GTID domains that it filters out. */
     List<FilteredGtidDomains.Channel> filtered() {
         List<Source> sources = sources();
         List<Domains> filtered = channels().map(Channel::filtered).toList();
@@ -165,7 +178,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
                         .toList();
     }
 
-    /** Whether the server has several sources, and leaves out domains of some. */
+    /** Returns whether the server has several channels, and at least one of them filters GTID domains. */
     boolean choosesDomains() {
         return table.rowCount() > 1
                 && channels().anyMatch(channel -> !channel.filtered().equals(Domains.NONE));
@@ -175,7 +188,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
         return channels().allMatch(Channel::runs);
     }
 
-    /** The first cell of a column that has a text; empty if there is none. */
+    /** Returns a column's first non-empty value among the channels; empty if there is none. */
     String text(String... names) {
         return channels()
                 .map(channel -> channel.text(names))
@@ -184,12 +197,14 @@ record ReplicationStatus(Table table, @Nullable String host) {
                 .orElse("");
     }
 
-    /** What may hold the server up; null for nothing. */
+    /**
+     * Returns what delays replication, such as a stopped thread, {@code SQL_Delay} or a lock wait; null for nothing.
+     */
     @Nullable Note note() {
         return Note.all(channels().map(Channel::note).toArray(Note[]::new));
     }
 
-    /** What the server leaves out when it replicates, as its options say it; empty for nothing. */
+    /** Returns the non-empty {@code Replicate_*} filter options as text; empty if there are none. */
     String filters() {
         List<String> filters = new ArrayList<>();
         for (String column : table.columns()) {
@@ -201,7 +216,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
         return String.join(", ", filters);
     }
 
-    /** The lag in seconds as the server itself tells it, or why it is not known. */
+    /** Returns the highest {@code Seconds_Behind_Source} of all channels, or a failure. */
     Reading lag(long atNanos) {
         if (!isEmpty() && table.column("Seconds_Behind_Source", "Seconds_Behind_Master") < 0) {
             return AnswerReader.unusable("the replication status has no column of seconds behind", atNanos);
@@ -210,11 +225,11 @@ record ReplicationStatus(Table table, @Nullable String host) {
     }
 
     /**
-     * The lag of a server.
+     * Returns the highest lag of all channels, or the first failure.
      *
-     * @param channels one row each
-     * @param none what to say of a server that has none
-     * @param lag reads one row
+     * @param channels one row per channel
+     * @param none the failure message for a server without channels
+     * @param lag reads the lag from one row
      */
     static Reading worst(Table channels, String none, Function<@Nullable Object[], Reading> lag, long atNanos) {
         if (channels.rowCount() == 0) {
@@ -235,7 +250,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
         return worst;
     }
 
-    /** Why a channel has no lag to tell. */
+    /** Describes a broken channel: the states of its receiver and applier, and its last error. */
     static Note broken(String channel, String receiver, String applier, String lastError) {
         String shown = shortened(MySqlFailure.withoutAccounts(lastError));
         return new Note(
@@ -273,14 +288,17 @@ record ReplicationStatus(Table table, @Nullable String host) {
             return text("Replica_IO_Running", "Slave_IO_Running");
         }
 
-        /** Whether anything was ever to come by it: then what does not come is missing. */
+        /** Returns whether the channel has ever been started. Only then do missing transactions count as lag. */
         boolean isUsed() {
             return hasAnswered()
                     || applier().equalsIgnoreCase("Yes")
                     || !text("Last_IO_Error").isEmpty();
         }
 
-        /** Whether its source has answered, or may yet: before that, the id can be that of the source before. */
+        /**
+         * Returns whether the channel has connected or is connecting. Until then, the source id may be that of a
+         * previous source.
+         */
         private boolean hasAnswered() {
             return !receiver().equalsIgnoreCase("No")
                     || !text("Source_Log_File", "Master_Log_File").isEmpty();
@@ -294,7 +312,10 @@ record ReplicationStatus(Table table, @Nullable String host) {
             return text("Connection_name", "Channel_Name");
         }
 
-        /** Without GTIDs MariaDB filters no domains. */
+        /**
+         * Returns the GTID domains that this channel filters out. MariaDB applies domain filters only when it uses
+         * GTIDs.
+         */
         Domains filtered() {
             String only = text("Replicate_Do_Domain_Ids");
             String without = text("Replicate_Ignore_Domain_Ids");
@@ -304,7 +325,9 @@ record ReplicationStatus(Table table, @Nullable String host) {
                             Set.copyOf(List.of((only.isEmpty() ? without : only).split("\\D+"))), !only.isEmpty());
         }
 
-        /** Anything but "Yes" is a thread that does not do its work; "Connecting" has lost its source. */
+        /**
+         * Returns whether the receiver and the applier are both running. A receiver in the state "Connecting" is not.
+         */
         private boolean runs() {
             return (receiver().isEmpty() || receiver().equalsIgnoreCase("Yes"))
                     && (applier().isEmpty() || applier().equalsIgnoreCase("Yes"));

@@ -14,18 +14,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which statements a server understands: MariaDB's or MySQL's, and each in the form of its version. The greeting of the
- * server is only a first guess: that of a proxy is the proxy's own, and managed services choose their versions freely.
- * For one connection.
+ * Detects whether a server takes MariaDB's or MySQL's statements, and which form its version needs. The version in the
+ * handshake is only a first guess, because proxies and managed services report their own. One instance per connection.
  */
 final class ServerDialect {
-    /** Each fails where the other one is right, which distinguishes the dialects. */
+    /** The identity query for MariaDB. It fails on MySQL and vice versa, which distinguishes the dialects. */
     private static final String MARIADB_ID = "select @@server_id, concat(@@hostname, ':', @@port), @@gtid_domain_id";
 
     private static final String MYSQL_ID = "select @@server_uuid, concat(@@hostname, ':', @@port)";
 
     private final MySqlConnection connection;
-    /** As in {@link ReplicationStatus}. */
+    /**
+     * The server's host name if it runs on another machine than freno, otherwise null. It replaces loopback addresses
+     * of sources.
+     */
     private final @Nullable String host;
 
     private boolean isMariaDb;
@@ -33,7 +35,10 @@ final class ServerDialect {
     private String machine = "";
     private List<String> statusForms;
     private int statusForm;
-    /** MySQL renamed it in 8.2.0, and dropped the old name in 8.4. */
+    /**
+     * The statements to try for the binlog status. MySQL renamed {@code SHOW MASTER STATUS} in 8.2.0, and dropped it in
+     * 8.4.
+     */
     private List<String> logForms = List.of("show binary log status", "show master status");
 
     ServerDialect(InstanceKey server, MySqlConnection connection) {
@@ -51,13 +56,13 @@ final class ServerDialect {
         }
     }
 
-    /** Whether the server understands MariaDB's statements, else MySQL's. */
+    /** Returns whether the server takes MariaDB's statements rather than MySQL's. */
     boolean isMariaDb() {
         return isMariaDb;
     }
 
     /**
-     * Asks again in the other dialect if the server does not know a statement. If that works, the other dialect is
+     * Runs a query, and retries it in the other dialect if the server does not recognise it. A dialect that works is
      * kept.
      */
     <T> T ask(Question<T> question) throws SQLException {
@@ -94,8 +99,8 @@ final class ServerDialect {
     }
 
     /**
-     * Where a server says that it runs: people give one {@code server_id} to several, and a copied disk has the {@code
-     * server_uuid} of the original. Empty until {@link #readId} has read it.
+     * Returns the server's {@code @@hostname:@@port}, which distinguishes servers with the same {@code server_id} or a
+     * cloned {@code server_uuid}. Empty until {@link #readId} has been called.
      */
     String machine() {
         return machine;
@@ -109,7 +114,7 @@ final class ServerDialect {
         }
     }
 
-    /** Asks in the form that this server understands, and from then on only in that. */
+    /** Reads the replication status, trying each form of the statement, and remembers the form that works. */
     ReplicationStatus status() throws SQLException {
         while (true) {
             String form = statusForm < statusForms.size() ? statusForms.get(statusForm) : ReplicationStatus.OF_RDS;
@@ -159,7 +164,7 @@ final class ServerDialect {
                 : new BinlogCoordinates(id, log.firstText(0), Long.parseLong(log.firstText(1)));
     }
 
-    /** Whether the value of a variable means that it is off. */
+    /** Returns whether a server variable's value is {@code 0} or {@code OFF}. */
     static boolean isOff(@Nullable Object value) {
         return "0".equals(value) || "OFF".equals(value);
     }

@@ -3,10 +3,11 @@ package dev.freno.server.stores.mysql;
 import dev.freno.core.position.Position;
 
 /**
- * How far a node of a Galera cluster has come. A replica of it that is no node cannot be compared with that: it numbers what it gets in another way.
+ * The position of a Galera node. It cannot be compared with that of an asynchronous replica, which numbers transactions
+ * differently.
  *
- * @param cluster the identity of the cluster's data
- * @param last the number of the last write set that the node has applied
+ * @param cluster the node's {@code wsrep_cluster_state_uuid}
+ * @param last the node's {@code wsrep_last_committed}
  */
 record WriteSets(String cluster, long last) implements Position {
     @Override
@@ -14,7 +15,7 @@ record WriteSets(String cluster, long last) implements Position {
         return other instanceof WriteSets sets && cluster.equals(sets.cluster) && last >= sets.last;
     }
 
-    /** A node can also replicate from a node of another cluster, which counts its own write sets. */
+    /** Positions are comparable only within one Galera cluster, because each cluster numbers its own write sets. */
     @Override
     public boolean isComparableWith(Position primary) {
         return primary instanceof WriteSets sets && cluster.equals(sets.cluster);
@@ -25,7 +26,10 @@ record WriteSets(String cluster, long last) implements Position {
         return true;
     }
 
-    /** All nodes have one history. One that catches up gets what the others have had for long. */
+    /**
+     * Always false: Galera nodes share one history, so a node that catches up receives only what the others already
+     * have.
+     */
     @Override
     public boolean needs(Position from, Position to) {
         return false;

@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much each account has written on a primary. MariaDB counts bytes of the binary log if {@code userstat} is on; else the performance
- * schema counts the rows that statements have changed. Both count a statement when it is over.
+ * Reads how much each account has written on a MySQL or MariaDB primary. MariaDB counts binlog bytes if
+ * {@code userstat} is on; otherwise the performance schema counts changed rows. Both count a statement only when it
+ * ends.
  */
 final class WritingAccounts {
     private static final String OWN = "substring_index(current_user(), '@', 1)";
@@ -25,7 +26,9 @@ final class WritingAccounts {
 
     private static final String BYTES = "select user, binlog_bytes_written from information_schema.user_statistics";
 
-    /** A call has the rows of its last statement, which is counted by itself. */
+    /**
+     * Sums the changed rows per user. {@code CALL} is left out, because it repeats the row count of its last statement.
+     */
     private static final String ROWS = "select user, sum(sum_rows_affected)"
             + " from performance_schema.events_statements_summary_by_user_by_event_name"
             + " where user is not null and sum_rows_affected > 0 and event_name <> 'statement/sql/call_procedure'"
@@ -33,7 +36,10 @@ final class WritingAccounts {
 
     private static final String USERS = "select count(*) from performance_schema.users";
 
-    /** What the performance schema needs for an answer grows by the square: with 250 accounts 75 ms, with 1,000 almost 3 s. */
+    /**
+     * The most accounts for which the performance schema is queried. The cost is quadratic: 75 ms for 250, almost 3 s
+     * for 1,000.
+     */
     private static final int MAX_BY_ROWS = 250;
 
     private static final String HIDDEN = "freno's account may not see it: grant process on *.*";
@@ -64,7 +70,7 @@ final class WritingAccounts {
             return new NotCounted("the primary has more than " + WrittenByAccount.MAX_ACCOUNTS + " accounts");
         }
         if (countsBytes && told.rowCount() == 0) {
-            // Else it would be there itself.
+            // With the PROCESS privilege, at least freno's own account would be listed.
             return new NotCounted(HIDDEN);
         }
         Map<String, Long> written = new HashMap<>();

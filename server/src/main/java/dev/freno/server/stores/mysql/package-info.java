@@ -1,8 +1,11 @@
 /**
- * MySQL and MariaDB: all that is known of their replication and their tables. A {@code MySqlServer} is one server that is asked over one
- * connection. {@code ServerDialect} finds out which statements it understands, {@code Replication} whom it follows and how far it has come, and
- * {@code MySqlMetrics} measures everything else. The other classes understand single answers, such as {@code ReplicationStatus} and
- * {@code GtidSet}.
+ * Probes MySQL and MariaDB servers. A {@code MySqlServer} is a session with one server. {@code ServerDialect} detects
+ * which statements the server takes, {@code Replication} reads its sources and position, and {@code MySqlMetrics} reads
+ * all other metrics. Classes such as {@code ReplicationStatus} and {@code GtidSet} parse the results.
+ *
+ * <p>For example, {@code SHOW REPLICA STATUS} on a replica returns the source {@code db1:3306} and the GTID set
+ * {@code a:1-110}. The store then probes {@code db1}, whose {@code @@gtid_executed} is {@code a:1-120}, and computes
+ * the lag from the two sets.
  */
 @NullMarked
 package dev.freno.server.stores.mysql;

@@ -10,23 +10,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance of Amazon Aurora PostgreSQL. Its readers share the storage of the writer, and are behind only in what
- * they have in memory. They refuse most functions that report a place in the log, and so does a writer without logical
- * replication.
+ * Reads the state of an Aurora PostgreSQL instance. Readers share the writer's storage, and lag only in their cache.
+ * They reject most WAL position functions, and so does a writer without logical replication.
  */
 final class Aurora {
-    /** How many seconds it is behind. */
+    /** Reads an Aurora instance's lag in seconds, which is 0 on the writer. */
     static final String LAG = "select case when pg_is_in_recovery() then replica_lag_in_msec / 1000.0 else 0 end"
             + " from aurora_replica_status() where server_id = aurora_db_instance_identifier()";
 
     private static final String IDENTITY = "select aurora_db_instance_identifier(), pg_is_in_recovery()";
 
-    /** Not supported, no such function, not in this state: servers refuse in several ways what they do not have. */
+    /**
+     * The SQL states with which Aurora rejects WAL functions: not supported, undefined function, and wrong object
+     * state.
+     */
     private static final Set<String> REFUSALS = Set.of("0A000", "42883", "55000");
 
     private Aurora() {}
 
-    /** Whether a server may be one, because it refuses a question in this way. */
+    /** Returns whether an error is one that Aurora raises for WAL functions. */
     static boolean mayBe(SQLException refusal) {
         return REFUSALS.contains(String.valueOf(refusal.getSQLState()));
     }

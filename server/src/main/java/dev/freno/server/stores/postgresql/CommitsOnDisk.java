@@ -5,23 +5,24 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Until when everything that a primary has committed is in the part of its log that is on disk: standbys get no more than that. With {@code
- * synchronous_commit = off}, others see a commit up to three times {@code wal_writer_delay} earlier.
+ * Computes the instant before which all of a primary's commits are in flushed WAL, which is all that standbys receive.
+ * With {@code synchronous_commit = off}, a commit is visible up to three times {@code wal_writer_delay} before it is
+ * flushed.
  *
- * <p>A log that is not on disk to its end is usual, and may stay so for 15 seconds: most of the rest comes from transactions that have not ended. So
- * the rest matters only if a transaction has ended since the log was last written. For one thread.
+ * <p>Unflushed WAL is normal, and may remain for 15 seconds, mostly from open transactions. It matters only if a
+ * transaction has ended since the last flush. Not thread-safe.
  */
 final class CommitsOnDisk {
-    /** The most questions that are remembered. If there are more, the result is earlier than it could be. */
+    /** The most samples that are remembered. Dropping further samples only makes the result more conservative. */
     static final int MAX_QUESTIONS = 1_000;
 
     private static final int DELAYS = 3;
     private static final long SHORT_NANOS = Duration.ofSeconds(1).toNanos();
     static final int PAGE = 8192;
-    /** Before it, the log on disk ends, and after it, the next record begins. */
+    /** The largest size of a WAL page header, which lies between a flush at a page boundary and the next record. */
     private static final int PAGE_HEADER = 40;
 
-    /** Those at which the log was not on disk to its end, and is not yet to where it ended then. */
+    /** The samples whose WAL insert position has not been flushed yet, oldest first. */
     private final Deque<Question> unwritten = new ArrayDeque<>();
 
     private String transactions = "";
@@ -32,14 +33,14 @@ final class CommitsOnDisk {
     private record Question(long askedNanos, long logEnd) {}
 
     /**
-     * The primary has answered a question.
+     * Records a sample of the primary's WAL positions.
      *
-     * @param ended which transactions have ended
-     * @param written up to where the log is on disk
-     * @param logEnd up to where there is a log, read after {@code written}
-     * @param delayNanos its {@code wal_writer_delay}
-     * @param askedNanos an instant before the question
-     * @return the instant before which everything that was committed is on disk
+     * @param ended the text of {@code pg_current_snapshot()}, which changes when a transaction ends
+     * @param written the WAL flush position
+     * @param logEnd the WAL insert position, read after {@code written}
+     * @param delayNanos the primary's {@code wal_writer_delay}
+     * @param askedNanos an instant before the probe was sent
+     * @return the instant before which all commits are flushed
      */
     long completeUntilNanos(String ended, long written, long logEnd, long delayNanos, long askedNanos) {
         long longest = DELAYS * delayNanos;
@@ -47,9 +48,9 @@ final class CommitsOnDisk {
             onDisk = written;
             completeNanos = askedNanos - longest;
         }
-        // A transaction that waits for the disk has the log written to its end, and others up to a whole page. So if
-        // one has just done that, what ended before is on disk. That may be wrong for a moment, and is not assumed if
-        // the moment can be long.
+        // A synchronous commit flushes all WAL, while background flushes end at a page boundary. So a new flush
+        // position inside a page implies that earlier commits are flushed. That can be briefly wrong, so it is not
+        // assumed with a long wal_writer_delay.
         boolean hasWaited = written > onDisk && written % PAGE != 0 && longest < SHORT_NANOS;
         onDisk = written;
         if (!ended.equals(transactions)) {

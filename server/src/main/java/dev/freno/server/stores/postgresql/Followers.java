@@ -21,30 +21,31 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows a primary besides the servers of its store, and what is remembered of it: what the server does not tell
- * is since when somebody is away. Thread-safe: after a failover another server is asked.
+ * Measures the consumers of a PostgreSQL primary: replication slots, the WAL archiver, old snapshots and unlisted
+ * standbys. It remembers since when each has made no progress, which the server does not report. Thread-safe, because
+ * another server's thread uses it after a failover.
  */
 final class Followers {
     /**
-     * A consumer that starts again is back within seconds. One that has confirmed nothing for so long will not do so
-     * because jobs wait, whether it is connected or not.
+     * A slot whose consumer has confirmed nothing for this long counts as abandoned, and stops blocking jobs. A restart
+     * takes only seconds, so further throttling would not help.
      */
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    /** A consumer that has confirmed nothing for so long is reported. */
+    /** A slot's note reports the consumer as stalled after it has confirmed nothing for this long. */
     private static final Duration USUAL = Duration.ofMinutes(1);
 
-    /** What a consumer that keeps up has not confirmed yet, at most. */
+    /** The most unconfirmed WAL, in bytes, at which a slot's consumer still counts as keeping up. */
     private static final double FEW_BYTES = 16e6;
-    /** The same as a share of what its slot may keep, which can be little. */
+    /** The most unconfirmed WAL at which a consumer counts as keeping up, as a share of what its slot may retain. */
     private static final double SMALL_SHARE = 0.1;
 
     private static final double NANOS = 1e9;
     private static final int SECONDS_PER_HOUR = 3600;
 
     /**
-     * Its last column is NULL before version 17: older servers do not tell since when a slot is without its consumer.
-     * The view of that name also looks for the slot's database, which takes as long again.
+     * Reads the replication slots. {@code inactive_since} is NULL before version 17. The function is used because the
+     * view {@code pg_replication_slots} takes twice as long.
      */
     private static final String SLOTS = """
             select slot_name, active, coalesce(wal_status, 'unused'),
@@ -56,7 +57,10 @@ final class Followers {
             from pg_get_replication_slots() slot where not temporary and not pg_is_in_recovery()
             """;
 
-    /** Whether freno may look into the directory, and whether nothing is ever archived although that is on. */
+    /**
+     * Reads whether freno may list the archive status directory, and whether archiving is on without an archive
+     * command.
+     */
     private static final String MAY_LIST = """
             select has_function_privilege('pg_ls_archive_statusdir()', 'execute'),
               current_setting('archive_mode') <> 'off' and current_setting('archive_command') = ''
@@ -71,9 +75,9 @@ final class Followers {
             """;
 
     /**
-     * For those who may not read the directory: the segments since the last one that was archived, or from the one on
-     * that cannot be. Neither is told while the statistics are new, nor when a new timeline began with what is no
-     * segment. The last column is the end of the newest segment.
+     * Estimates the archive backlog from WAL file names in {@code pg_stat_archiver}, for accounts that may not list the
+     * archive status directory. The estimate is NULL after a statistics reset, or if the last file was a timeline
+     * history file. The last column is the end of the newest complete segment.
      */
     private static final String ARCHIVER_BY_NAME = """
             select size * (segments - coalesce(case when fails then failed end, archived + 1)), fails, size * segments
@@ -90,7 +94,8 @@ final class Followers {
             """;
 
     /**
-     * Whether there may be any: to find out who it is takes ten times as long. What is over within a second is none.
+     * Tests whether any snapshot may hold back vacuum, ignoring transactions younger than a second. Finding the holder
+     * costs ten times as much.
      */
     private static final String ANY_SNAPSHOT = """
             select exists (select from pg_stat_activity
@@ -101,11 +106,12 @@ final class Followers {
             """;
 
     /**
-     * Whoever only reads in a usual transaction keeps nothing. The columns for sessions of clients alone would miss
-     * most of these. Sessions that begin later see as far back as the one that holds them up, and so the longest
-     * counts. A reader of changes keeps nothing, but for the tables that it copies before it begins to read.
+     * Finds the session, prepared transaction, slot or standby query that holds back vacuum the most. Of holders with
+     * the same xmin, the longest-running one counts. A logical walsender counts only while it copies the initial
+     * tables.
      *
-     * <p>A session concerns only its own database. Without the name of the one that jobs write to, that may be any.
+     * <p>A session holds back vacuum only in its own database. If freno is connected to {@code postgres}, the job's
+     * database is unknown, and all databases count.
      */
     private static final String SNAPSHOT = """
             select who, since, xmin from (
@@ -135,7 +141,10 @@ final class Followers {
     private final Standbys standbys;
     private final Moments moments;
     private final Map<String, Progress> progress = new HashMap<>();
-    /** Up to where the log was archived, for those who may not look; NaN for not known. */
+    /**
+     * The estimated WAL position up to which segments are archived, if freno may not list the directory; NaN if
+     * unknown.
+     */
     private double archived = Double.NaN;
 
     private String holder = "";
@@ -144,12 +153,12 @@ final class Followers {
     /**
      * The last progress of a slot's consumer.
      *
-     * @param confirmed up to where it has confirmed the log, as the server writes it
-     * @param kept what the slot kept then, bytes
+     * @param confirmed the LSN that the consumer has confirmed, as text
+     * @param kept the bytes of WAL that the slot retained at that time
      */
     private record Progress(String confirmed, long atNanos, double kept) {}
 
-    /** @param usualRoom what a slot may keep where the server sets no limit, bytes */
+    /** @param usualRoom the bytes of WAL that a slot may retain if {@code max_slot_wal_keep_size} sets no limit */
     Followers(double usualRoom, Moments moments) {
         this.usualRoom = usualRoom;
         this.standbys = new Standbys(moments);
@@ -160,7 +169,7 @@ final class Followers {
         return standbys;
     }
 
-    /** Goes on with what another one has learned of the same store, before a reload. */
+    /** Inherits the progress of the consumers from before a reload. */
     synchronized void succeed(Followers before) {
         standbys.succeed(before.standbys);
         synchronized (before) {
@@ -172,19 +181,19 @@ final class Followers {
     }
 
     /**
-     * Each replication slot: what it keeps of the log, as a share of what it may. Above 1 it is lost with the next
-     * checkpoint.
+     * Reads each replication slot's retained WAL as a share of its limit. Above 1, the next checkpoint can invalidate
+     * the slot.
      */
     Map<InstanceKey, Follower> slots(SqlConnection primary, long askedNanos) throws SQLException {
         Table told = primary.query(SLOTS, Integer.MAX_VALUE);
-        // Only a consumer of logical replication has confirmed a position.
+        // Only logical slots have a confirmed_flush_lsn.
         if (told.rows().stream().anyMatch(slot -> "t".equals(slot[1]) && slot[5] != null)) {
             restartPoints.write(primary, told.rows().stream().anyMatch(Followers::keepsWhatIsRead));
         }
         return slots(told, askedNanos);
     }
 
-    /** Whether a connected consumer has read nearly all, and its slot keeps much more. */
+    /** Returns whether a slot retains much WAL although its connected consumer has confirmed nearly all of it. */
     private static boolean keepsWhatIsRead(@Nullable Object[] slot) {
         double unread = number(slot[5]);
         return "t".equals(slot[1]) && unread <= FEW_BYTES && number(slot[3]) - unread > FEW_BYTES;
@@ -224,7 +233,7 @@ final class Followers {
                         ? new Progress(confirmed, askedNanos, kept)
                         : before);
         double seen = (askedNanos - last.atNanos) / NANOS;
-        // It confirms nothing while it is away.
+        // A disconnected consumer confirms nothing, so the slot's inactive time counts as time without progress.
         double away = isConnected ? 0 : number(slot[6]);
         double seconds = Double.isNaN(away) ? seen : Math.max(seen, away);
         boolean isAbandoned = seconds >= PATIENCE.toSeconds();
@@ -250,7 +259,7 @@ final class Followers {
         return new Follower(new Value(share, askedNanos, false, new Note(note, cause)), isAbandoned);
     }
 
-    /** The first full minute after so long. */
+    /** Formats the first full minute after the given number of seconds from now, in UTC. */
     private String minuteIn(double seconds) {
         return minuteIn(seconds, moments);
     }
@@ -264,7 +273,7 @@ final class Followers {
                 + " UTC";
     }
 
-    /** What waits for being archived, bytes. */
+    /** Reads the bytes of WAL that are waiting to be archived. */
     Map<InstanceKey, Follower> archiver(SqlConnection primary, long askedNanos) throws SQLException {
         @Nullable Object[] told = primary.query(MAY_LIST).rows().getFirst();
         if ("t".equals(told[1])) {
@@ -291,7 +300,7 @@ final class Followers {
                         named("archiver"), new Follower(new Failure(FailureKind.NO_DATA, why, askedNanos), false));
             }
             double written = number(archiver[2]);
-            // What was archived when that was last told is so still.
+            // If the server gives no estimate, use the last known archive position.
             double since = Double.isNaN(archived) ? 0 : written - archived;
             waiting = Math.max(0, Double.isNaN(waiting) ? since : waiting);
             archived = written - waiting;
@@ -302,7 +311,7 @@ final class Followers {
         return Map.of(named("archiver"), new Follower(new Value(waiting, askedNanos, false, note), false));
     }
 
-    /** Who has kept vacuum from cleaning for the longest time, seconds. */
+    /** Reads for how many seconds the oldest snapshot has held back vacuum, with a note that names its holder. */
     Map<InstanceKey, Follower> snapshot(SqlConnection primary, long askedNanos) throws SQLException {
         boolean isAny = "t".equals(primary.query(ANY_SNAPSHOT).rows().getFirst()[0]);
         return snapshot(isAny ? primary.query(SNAPSHOT) : Table.EMPTY, askedNanos);
@@ -315,7 +324,7 @@ final class Followers {
         }
         @Nullable Object[] row = told.rows().getFirst();
         String who = String.valueOf(row[0]);
-        // A standby that reports the oldest row that it needs does so all the time, and what it needs changes.
+        // Slots and standbys with hot_standby_feedback always hold an xmin, so measure how long the same xmin is held.
         String latest = who + " " + row[2];
         if (!latest.equals(holder)) {
             holder = latest;

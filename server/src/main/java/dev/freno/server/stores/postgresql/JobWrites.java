@@ -9,20 +9,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a primary takes the writes of a job, or has {@code default_transaction_read_only} on for it: for the
- * database, for all roles, or for the whole server. What counts for the job is the first of these that is set; only
- * what is set for its own role is not known.
+ * Detects whether {@code default_transaction_read_only} is on for jobs on a PostgreSQL primary. The setting for the
+ * database counts first, then the one for all roles, then the server's. A setting for the job's own role cannot be
+ * seen.
  *
- * <p>What is set for freno's account says nothing of jobs, and hides what the server has. For one connection.
+ * <p>A setting for freno's own role does not apply to jobs, and hides the server's value. One instance per connection.
  */
 final class JobWrites {
-    /** Reads all settings of the server, so that it is not asked all the time. */
+    /**
+     * The time between two reads of the read-only setting. The query is costly, because it scans all of
+     * {@code pg_settings}.
+     */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /**
-     * For the database, unless that is {@code postgres}, which freno uses if no other one is configured; for all roles;
-     * for the server, unless that is hidden; whether something hides it from new connections, too; which databases are
-     * read-only, if none is configured.
+     * Reads {@code default_transaction_read_only} for the database (unless that is {@code postgres}, freno's default),
+     * for all roles, and for the server unless hidden. Further columns: whether a setting hides the server's value from
+     * new connections, the read-only databases if none is configured, and whether freno may read the configuration
+     * files.
      */
     private static final String SETTINGS = """
             with here as (select oid, datname from pg_database where datname = current_database()),
@@ -42,7 +46,9 @@ final class JobWrites {
             from here
             """;
 
-    /** Of the first columns, the most specific one first. */
+    /**
+     * The names of the levels at which read-only can be set, most specific first, in the order of the query's columns.
+     */
     private static final List<String> PLACES = List.of("its database", "all roles", "the server");
 
     private static final String SETTING = "default_transaction_read_only";
@@ -54,14 +60,21 @@ final class JobWrites {
 
     private final SqlConnection connection;
     private final Moments moments;
-    /** When it was last read; 0 for not yet. */
+    /** When the read-only setting was last read; 0 for never. */
     private long readNanos;
-    /** Whether the connection was opened with a setting that nobody has made: a pooler may have made it long ago. */
+    /**
+     * Whether the connection has a read-only setting that is no longer configured, as an old connection of a pooler
+     * may.
+     */
     private boolean isPooled;
 
     private State state = new State(false, null);
 
-    /** @param note why, or what is to be known besides, as a part of a sentence; null for nothing */
+    /**
+     * Whether the primary is read-only for jobs.
+     *
+     * @param note a clause that gives the reason or a caveat; null for none
+     */
     record State(boolean isReadOnly, @Nullable String note) {
         @Nullable Note why() {
             return note == null ? null : Note.of(note);

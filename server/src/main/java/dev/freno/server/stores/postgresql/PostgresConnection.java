@@ -14,17 +14,20 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A connection on which the same few questions are asked again and again: the driver reads the text of each only once. The server prepares
- * nothing.
+ * A PostgreSQL connection that caches the driver's parsed form of the few queries that freno repeats. It creates no
+ * server-side prepared statements.
  */
 final class PostgresConnection extends SqlConnection {
     private static final int ATTEMPTS = 10;
     private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
-    /** The state of a question that was in the way of the replay, among others. */
+    /** The SQL state of a query that a standby cancelled because of a recovery conflict. */
     private static final String CONFLICT = "40001";
 
-    /** For how long a question that was in the way is repeated. One that takes longer must not hold up the others. */
+    /**
+     * For how long a query is retried after recovery conflicts. The limit keeps one query from delaying the other
+     * probes.
+     */
     private static final long CONFLICT_NANOS = Duration.ofMillis(200).toNanos();
 
     private final Map<String, PreparedStatement> asked = new HashMap<>();
@@ -37,8 +40,8 @@ final class PostgresConnection extends SqlConnection {
     }
 
     /**
-     * A standby that may not wait, or has not caught up for a while, ends any question that sees rows which it is about to remove. That says nothing
-     * of the standby, and the same question sees others a moment later.
+     * Runs a query, and retries it after a recovery conflict. A standby cancels queries that see rows which replay is
+     * about to remove; that is no fault of the standby, and a retry usually succeeds.
      */
     @Override
     protected Table ask(String sql, int maxRows) throws SQLException {
@@ -58,7 +61,7 @@ final class PostgresConnection extends SqlConnection {
 
     private Table askOnce(String sql, int maxRows) throws SQLException {
         if (sql.indexOf('?') >= 0) {
-            // An operator, which the driver would take for the place of a value.
+            // The question mark is an SQL operator, which a PreparedStatement would mistake for a parameter.
             return super.ask(sql, maxRows);
         }
         PreparedStatement question = asked.get(sql);
@@ -71,7 +74,10 @@ final class PostgresConnection extends SqlConnection {
         }
     }
 
-    /** Each account may end its own sessions. Of others it ends none, whatever its rights: another server may answer by now. */
+    /**
+     * Terminates the backend of an earlier connection. Only freno's own sessions are matched, because the address may
+     * lead to another server by now.
+     */
     @Override
     public boolean end(SqlConnection earlier) throws SQLException {
         long left = earlier instanceof PostgresConnection other ? other.pid : 0;

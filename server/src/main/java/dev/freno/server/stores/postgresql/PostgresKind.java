@@ -16,16 +16,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL, as {@code Stores.PostgreSQL} configures it. A store always has the {@link Named named} metrics, which the configuration can
- * adjust and add to: who adds one does not want to lose what guards the others.
+ * Reads the configuration of PostgreSQL stores from {@code Stores.PostgreSQL}. Every store has the default
+ * {@link Named built-in} metrics, so configuring an extra metric does not remove their protection.
  */
 public final class PostgresKind implements StoreKind {
     private static final int DEFAULT_PORT = 5432;
 
     /**
-     * What checks call a standby that the primary reports.
+     * Returns the host name under which checks report a standby from {@code pg_stat_replication}.
      *
-     * @param address null if it is connected without one
+     * @param address the standby's client address; null for a Unix socket
      */
     public static String standby(String application, @Nullable String address) {
         return Standbys.name(application, address).host();
@@ -75,9 +75,9 @@ public final class PostgresKind implements StoreKind {
     }
 
     /**
-     * Whether the metrics measure the built-in lag, but not that of standbys which only the primary knows. A store that
-     * only watches both slots and archiver gets no further metric of the primary, because that is how the manual
-     * configures a store whose primary freno cannot log in to.
+     * Returns whether the store measures the built-in lag but has no metric for unlisted standbys. Returns false if
+     * both slots and archiver are set to {@code Watch}, which is how the manual configures a primary that freno cannot
+     * log in to.
      */
     private static boolean lacksStandbyLag(Map<String, Section> metrics) {
         Map<String, PostgresQuery> queries = new LinkedHashMap<>();
@@ -92,7 +92,9 @@ public final class PostgresKind implements StoreKind {
                 && queries.values().stream().noneMatch(query -> query instanceof Named known && known.isStandbyLag());
     }
 
-    /** Like {@link #query(String, Section)}, and recognizes the metric that {@link #metrics} adds for an only host. */
+    /**
+     * Returns a metric's query, and recognises the {@code standbys} metric that is added to a store with a single host.
+     */
     private PostgresQuery query(Section store, String name, Section metric) {
         boolean isAdded = name.equals(Named.STANDBYS.word())
                 && !store.members("Metrics", store, null).containsKey(name);
@@ -122,7 +124,7 @@ public final class PostgresKind implements StoreKind {
                 queries);
     }
 
-    /** What the store itself says is meant for the first metric. */
+    /** Returns a metric's query. A {@code MetricQuery} at the store's level applies only to the first metric. */
     private static PostgresQuery query(String name, Section metric) {
         boolean isFirst = name.equals(Named.LAG.word()) || name.equals(MetricSpec.DEFAULT_NAME);
         boolean isAge = metric.flag("MetricIsAge");

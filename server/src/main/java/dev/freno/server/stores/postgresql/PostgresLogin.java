@@ -78,7 +78,7 @@ final class PostgresLogin {
         }
     }
 
-    /** @param login null for the configured user, password and TLS settings */
+    /** @param login the login to use; null for the configured user, password and TLS settings */
     private SqlConnection connect(
             InstanceKey server, @Nullable ServerLogin login, Tls.Mode tls, boolean limitsStatements)
             throws ServerException {
@@ -89,7 +89,7 @@ final class PostgresLogin {
                             ? new InetSocketAddress(HostNames.find(server.host()), server.port())
                             : login.resolve(server),
                     Math.toIntExact(limit.toMillis()));
-            // A connection that is given up on is reset, so that neither side keeps the remains of it.
+            // Close with a TCP reset, so that neither side keeps an abandoned connection in a closing state.
             socket.setSoLinger(true, 0);
             String url = "jdbc:postgresql://" + server + "/"
                     + URLEncoder.encode(settings.database(), StandardCharsets.UTF_8);
@@ -119,7 +119,10 @@ final class PostgresLogin {
         }
     }
 
-    /** With {@code sslmode=prefer}, libpq then tries without TLS, which a {@code hostnossl} line may allow. */
+    /**
+     * Returns whether to retry without TLS, as libpq does with {@code sslmode=prefer}: a {@code hostnossl} line may
+     * allow it.
+     */
     private static boolean isRefusedWithTls(SQLException refused, Tls.Mode tls) {
         return tls != Tls.Mode.DISABLED && "28000".equals(refused.getSQLState());
     }
@@ -129,7 +132,7 @@ final class PostgresLogin {
         private final String first;
         private boolean isKnown;
 
-        /** @param isEncrypted whether the first answer is the one to the wish for TLS */
+        /** @param isEncrypted whether the server's first byte is the reply to an SSLRequest */
         AnswerSocket(Moments moments, Duration limit, boolean isEncrypted) {
             super(moments, limit, MAX_ANSWER_BYTES);
             this.first = isEncrypted ? "SNE" : "RENv";
@@ -149,7 +152,7 @@ final class PostgresLogin {
         try {
             socket.close();
         } catch (IOException alreadyOver) {
-            // It holds nothing any more.
+            // The socket is being discarded, so a failure to close it does not matter.
         }
     }
 
@@ -157,21 +160,23 @@ final class PostgresLogin {
         Properties options = new Properties();
         options.setProperty("ApplicationName", "freno");
         options.setProperty("socketFactory", DriverSockets.class.getName());
-        // Its value has no effect on BoundedSocket, but without one the driver would ignore that an answer is late, and
-        // wait forever.
+        // BoundedSocket ignores this value, but without a socketTimeout the driver would retry timed-out reads forever.
         options.setProperty("socketTimeout", "1");
         if (limitsStatements) {
             options.setProperty("options", "-c statement_timeout=" + BoundedSocket.statementMillis(limit));
         }
         options.setProperty("gssEncMode", "disable");
-        // So PgBouncer can stand in between, which does not know statements that were prepared on another connection.
+        // The simple query protocol works through PgBouncer, where prepared statements may land on another connection.
         options.setProperty("preferQueryMode", "simple");
-        // It is looked at before there is room for a row; the socket alone would come too late.
+        // The driver checks this limit before it allocates a row. The socket's own limit would apply too late.
         options.setProperty("maxResultBuffer", Integer.toString(MAX_ANSWER_BYTES));
         return options;
     }
 
-    /** Allows every authentication method, such as LDAP: the command's own session has already used it. */
+    /**
+     * Adds a login that allows every authentication method, such as LDAP, because the command's own session already
+     * used it.
+     */
     private static void addLogin(Properties options, ServerLogin login, Tls.Mode tls) {
         options.setProperty("user", login.user());
         options.setProperty("password", login.password().reveal());
@@ -210,7 +215,10 @@ final class PostgresLogin {
         }
     }
 
-    /** What an error means for a reading. */
+    /**
+     * Classifies a driver error as a failure, with a cause and a retry delay. Account names are removed from the
+     * message.
+     */
     static ServerException failure(SQLException error) {
         String text = ACCOUNT.matcher(
                         String.valueOf(error.getMessage()).lines().findFirst().orElse(""))
@@ -230,17 +238,18 @@ final class PostgresLogin {
         }
         String state = String.valueOf(error.getSQLState());
         return switch (state) {
-            // Not this password, no such account, no such database, not allowed.
+            // Wrong password, login not authorised, no such database, insufficient privilege.
             case "28P01", "28000", "3D000", "42501" ->
                 new ServerException(FailureKind.AUTH, new Note(detail, cause(state, detail)), Retry.LATER);
-            // Ended by the server at the limit that the login brought, or cancelled.
+            // The query was cancelled, usually by the statement_timeout that freno set at login.
             case "57014" -> new ServerException(FailureKind.TIMEOUT, MySqlFailure.STOPPED, Retry.SOON);
             case "53300" ->
                 new ServerException(
                         FailureKind.AUTH,
                         new Note("it has no connection left for freno: " + detail, Cause.NO_CONNECTION_LEFT),
                         Retry.SLOWLY);
-            // It accepts no connections yet, which can take hours, and logs each attempt.
+            // The server accepts no connections yet. That can last for hours, and it logs each attempt, so retry
+            // slowly.
             case "57P03" -> new ServerException(FailureKind.QUERY, detail, Retry.SLOWLY);
             default ->
                 detail.contains("requireAuth")

@@ -12,9 +12,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the servers of a PostgreSQL store are asked for one metric. */
+/** The query for one metric of a PostgreSQL store. */
 sealed interface PostgresQuery {
-    /** Where the threshold of the lag is the given one. */
+    /** Returns the metric's definition. Some default thresholds are derived from the given lag threshold. */
     KindMetric metric(double lag);
 
     /** The query that a connection to this server runs. */
@@ -39,29 +39,37 @@ sealed interface PostgresQuery {
         }
     }
 
-    /** What a configuration can name. The thresholds are those that proved themselves. */
+    /** The built-in metrics of a PostgreSQL store, with their default thresholds. */
     enum Named implements PostgresQuery {
-        /** Seconds behind by the position of the primary, and 0 for the primary itself. */
+        /** The lag in seconds, computed from the WAL positions of standby and primary; 0 for the primary itself. */
         LAG(Measure.AGE, Ask.ALL, 1, Duration.ZERO, Counts.ALWAYS),
-        /** Seconds that a standby will need for what it has not replayed: the earlier sign when much is written. The threshold is a part of that of the lag. */
+        /**
+         * The estimated seconds that a standby needs to replay its backlog, which rises before the lag does under heavy
+         * writes. The default threshold is half the lag threshold.
+         */
         UNREPLAYED(Measure.SECONDS, Ask.ALL, 0.5, Duration.ofMillis(500), Counts.ALWAYS),
-        /** For each replication slot, what it keeps of the log as a share of what it may keep. */
+        /** The WAL that each replication slot retains, as a share of the slot's limit. */
         SLOTS(Measure.SHARE, Ask.FOLLOWERS, 0.5, Duration.ofMillis(500), Counts.ALWAYS),
-        /** Bytes of the log that wait for being archived. */
+        /** The bytes of WAL that are waiting to be archived. */
         ARCHIVER(Measure.BYTES, Ask.FOLLOWERS, 1e9, Duration.ofSeconds(5), Counts.ALWAYS),
         /**
-         * For how long the oldest snapshot has kept vacuum from cleaning, seconds. To find it takes some milliseconds. It is only watched: whoever
-         * holds one is seldom the job, and may need it for hours.
+         * The seconds for which the oldest snapshot has held back vacuum. By default this metric never refuses checks,
+         * because the holder is seldom the job, and may need its snapshot for hours.
          */
         SNAPSHOT(Measure.SECONDS, Ask.FOLLOWERS, 600, Duration.ofSeconds(10), Counts.NEVER),
-        /** Seconds behind of each standby, as the primary sees it: for standbys that freno cannot log in to. The threshold is that of the lag. */
+        /**
+         * Each standby's lag in seconds from {@code pg_stat_replication}, for standbys that freno cannot log in to. The
+         * default threshold is the lag threshold.
+         */
         STANDBYS(Measure.AGE, Ask.FOLLOWERS, 1, Duration.ZERO, Counts.ALWAYS),
-        /** Like {@link #STANDBYS}, but a standby that has disconnected holds jobs until it is back or skipped. */
+        /**
+         * Like {@link #STANDBYS}, but a disconnected standby blocks jobs until it reconnects or an operator skips it.
+         */
         STANDBYS_UNTIL_SKIPPED(Measure.AGE, Ask.FOLLOWERS, 1, Duration.ZERO, Counts.ALWAYS),
-        /** How many sessions of the primary work at a time: see {@link BusySessions}. */
+        /** The average number of executing sessions on the primary: see {@link BusySessions}. */
         BUSY(BusySessions.METRIC);
 
-        /** What a store is asked for where nothing is configured, in this order. */
+        /** The default metrics of a PostgreSQL store, in order. */
         static final List<Named> USUAL = List.of(LAG, UNREPLAYED, SLOTS, ARCHIVER, SNAPSHOT);
 
         final double threshold;
@@ -92,16 +100,16 @@ sealed interface PostgresQuery {
             return this == STANDBYS || this == STANDBYS_UNTIL_SKIPPED;
         }
 
-        /** What it is called in the configuration, and as a metric. */
+        /** Returns the metric's name in the configuration and in reports, such as {@code standbys-until-skipped}. */
         String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
     /**
-     * A statement that answers with one row of one number.
+     * A custom {@code SELECT} that returns one row with one number.
      *
-     * @param isAge whether the operator says that this is the age of the newest thing that a host has applied
+     * @param isAge whether {@code MetricIsAge} declares the number to be the age of the host's newest applied change
      */
     record Select(String text, boolean isAge) implements PostgresQuery {
         @Override
@@ -111,9 +119,9 @@ sealed interface PostgresQuery {
     }
 
     /**
-     * Reads a configured {@code MetricQuery}.
+     * Parses a configured {@code MetricQuery}: a built-in name, or a {@code SELECT} or {@code WITH} statement.
      *
-     * @throws IllegalArgumentException naming the text, if it is none
+     * @throws IllegalArgumentException if the text is none of these
      */
     static PostgresQuery parse(String text, boolean isAge) {
         String query = text.strip();

@@ -21,14 +21,14 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * A PostgreSQL server, asked over one connection. Whether it is the primary or a standby it says with each answer: a
- * connection survives a promotion.
+ * A session with a PostgreSQL server. Each probe reads the server's role again, because a connection survives a
+ * promotion.
  */
 final class PostgresServer extends SqlSession {
     /**
-     * When was the standby last known to have everything? The newest commit that it replayed shows it, or the newest
-     * message of the primary whose end of the log it has. A receiver that starts fills in both times of the message
-     * itself.
+     * Reads a standby's own estimate of its lag: the time since its last replayed commit, or since the last message
+     * from the primary whose WAL end it has replayed. A message with equal send and receipt times is ignored, because a
+     * starting WAL receiver sets both itself.
      */
     private static final String OWN_LAG = """
             select extract(epoch from clock_timestamp() - greatest(pg_last_xact_replay_timestamp(),
@@ -37,7 +37,7 @@ final class PostgresServer extends SqlSession {
             where pg_is_in_recovery()
             """;
 
-    /** No row without the right to see other sessions: the count would be 0. */
+    /** Counts the busy sessions. Returns no row, instead of a wrong 0, if the account may not see other sessions. */
     private static final String BUSY = """
             select count(*) from pg_stat_activity
             where state = 'active' and backend_type = 'client backend' and pid <> pg_backend_pid()
@@ -52,7 +52,7 @@ final class PostgresServer extends SqlSession {
     private final WritingRoles roles = new WritingRoles();
     private final BusySessions busy = new BusySessions();
 
-    /** @param followersOf what is known of those that follow the primary of a cluster, also from earlier connections */
+    /** @param followersOf returns the consumer state for a system identifier, which is kept across connections */
     PostgresServer(
             SqlConnection connection,
             List<PostgresQuery> queries,
@@ -71,7 +71,7 @@ final class PostgresServer extends SqlSession {
                 () -> switch (queries.get(metric)) {
                     case PostgresQuery.Select select -> number(select.text(), askedNanos);
                     case Named.LAG -> number(place.isAurora() ? Aurora.LAG : OWN_LAG, askedNanos);
-                    // The storage of Aurora replays the log for all.
+                    // Aurora's shared storage applies the WAL, so readers have no replay backlog.
                     case Named.UNREPLAYED -> number(place.isAurora() ? "select 0" : OWN_LAG, askedNanos);
                     case PostgresQuery.StandbysOfOnlyHost _ ->
                         throw new IllegalArgumentException("not a metric of a server");
@@ -101,7 +101,7 @@ final class PostgresServer extends SqlSession {
             return Map.of(); // this primary is not the store's only host: see StandbysOfOnlyHost
         }
         if (place.isAurora() && (named == Named.ARCHIVER || named.isStandbyLag())) {
-            // Its storage does that.
+            // Aurora's storage layer handles archiving and replication.
             return Map.of();
         }
         Followers followers = followersOf.apply(place.cluster());
@@ -125,7 +125,10 @@ final class PostgresServer extends SqlSession {
         return answered(place::state, failure -> failure.refusal(place.id()));
     }
 
-    /** One that has become a standby takes no writes. */
+    /**
+     * Reads the primary's WAL position. A server that has become a standby is reported as read-only, without a
+     * position.
+     */
     @Override
     public LatestWrite written() throws ServerException {
         return answered(
@@ -143,7 +146,10 @@ final class PostgresServer extends SqlSession {
         return PostgresLogin.failure(error);
     }
 
-    /** Rights take effect at once, and the driver closes a connection whose answer is late. */
+    /**
+     * Always false: privileges take effect without a reconnect, and the driver itself closes a connection that times
+     * out.
+     */
     @Override
     protected boolean isHopeless(ServerException failure) {
         return false;

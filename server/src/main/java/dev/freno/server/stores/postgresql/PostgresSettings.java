@@ -18,11 +18,11 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the servers of a PostgreSQL store are asked.
+ * The login and the metric queries of a PostgreSQL store.
  *
- * @param slotBytes what a replication slot may keep where the server sets no limit
- * @param lag how many seconds a standby may be behind
- * @param queries what is asked for each metric, in the order of the store's metrics
+ * @param slotBytes the bytes of WAL that a slot may retain if {@code max_slot_wal_keep_size} sets no limit
+ * @param lag the lag threshold in seconds
+ * @param queries the query of each metric, in the order of the store's metrics
  * @param logins replace the user, the password and the TLS settings; null if the configuration's apply
  */
 record PostgresSettings(
@@ -81,7 +81,9 @@ record PostgresSettings(
     }
 
     /**
-     * @param followers by cluster. They outlive connections, since another server may become the primary, and reloads
+     * Connects to the servers of one PostgreSQL store.
+     *
+     * @param followers the consumer state by system identifier, which is kept across connections, failovers and reloads
      */
     record Connecting(
             PostgresLogin login,

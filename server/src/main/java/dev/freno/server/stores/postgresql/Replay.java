@@ -10,13 +10,17 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What holds up the replay of a standby. Only a member of {@code pg_monitor} sees most of it. For one connection. */
+/**
+ * Finds out why WAL replay on a standby is delayed. Most causes are visible only with {@code pg_monitor}. One instance
+ * per connection.
+ */
 final class Replay {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /**
-     * What it waits for, and the session that may be the reason: one that has the lock, or the one that sees the oldest
-     * rows. On a standby, only the replay asks for exclusive locks, and {@code pg_blocking_pids()} does not know it.
+     * Reads the startup process's wait event, and the session that probably blocks it: the lock holder, or else the one
+     * with the oldest xmin. {@code pg_blocking_pids()} does not cover the startup process, but on a standby only that
+     * process requests exclusive locks.
      */
     private static final String WAIT = """
             select startup.wait_event_type, startup.wait_event, query.pid, query.usename,
@@ -37,7 +41,7 @@ final class Replay {
 
     private final SqlConnection connection;
     private final Moments moments;
-    /** When it was last looked at; 0 for not yet. */
+    /** When the cause of the replay delay was last queried; 0 for never. */
     private long lookedNanos;
 
     private @Nullable Note holdUp;
@@ -48,9 +52,9 @@ final class Replay {
     }
 
     /**
-     * Null for nothing that is known.
+     * Returns why the standby's replay is delayed; null if no cause is visible.
      *
-     * @param isConnected whether the standby receives the log from its primary
+     * @param isConnected whether the standby has a running WAL receiver
      */
     @Nullable Note holdUp(boolean isConnected) throws SQLException {
         long now = moments.now().nanos();

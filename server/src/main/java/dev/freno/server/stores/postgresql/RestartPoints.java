@@ -6,18 +6,22 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where readers of changes could begin again. A server keeps its log from there on, and writes such a point down only every 15 seconds,
- * so that under a bulk job it keeps far more than the reader lacks. An account that may do so has it write one whenever the log has
- * grown a little, which takes some bytes.
+ * Helps logical replication slots to advance their {@code restart_lsn}. PostgreSQL logs a point from which decoding can
+ * restart only every 15 seconds, so during a bulk job a slot retains far more WAL than its consumer lacks. If freno's
+ * account is allowed to, it calls {@code pg_log_standby_snapshot()} after each 16 MB of WAL, which writes a few bytes.
  *
- * <p>While a long transaction is open, no such point helps. Its end may be the last thing in the log for a while, and then needs one, too.
+ * <p>A long open transaction keeps the slot from advancing, so another restart point is requested when that transaction
+ * ends.
  *
- * <p>Confined to one thread, or guarded by its owner.
+ * <p>Not thread-safe.
  */
 final class RestartPoints {
     private static final double APART_BYTES = 16e6;
 
-    /** Servers before version 16 have no such function. */
+    /**
+     * Reads the WAL position, the oldest open transaction, and whether freno may call {@code pg_log_standby_snapshot},
+     * which exists since version 16.
+     */
     private static final String LOOK = """
             select pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0'),
               (select bool_or(has_function_privilege(oid, 'execute')) from pg_proc where proname = 'pg_log_standby_snapshot'),
@@ -25,13 +29,13 @@ final class RestartPoints {
             """;
 
     private double newest;
-    /** The oldest transaction that was open at the newest point. */
+    /** The id of the oldest open transaction when the last restart point was requested. */
     private String oldest = "";
 
     /**
-     * Has a primary with such readers write one, if it is time for it.
+     * Makes the primary log a restart point for logical slots, if one is due.
      *
-     * @param isAwaited whether a reader has read nearly all, and the server keeps much more for it
+     * @param isAwaited whether a slot retains much WAL although its consumer has confirmed nearly all of it
      */
     void write(SqlConnection primary, boolean isAwaited) throws SQLException {
         if (isDue(primary.query(LOOK), isAwaited)) {

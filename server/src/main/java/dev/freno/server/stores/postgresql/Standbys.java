@@ -28,24 +28,25 @@ import org.jspecify.annotations.Nullable;
  * Measures the lag of standbys from {@code pg_stat_replication} on their primary, so that freno need not log in to
  * them. It remembers standbys that have disconnected, because the view no longer lists them.
  *
- * <p>Thread-safe: after a failover another server is asked.
+ * <p>Thread-safe, because another server's thread uses it after a failover.
  */
 final class Standbys {
-    /** For how long a standby that has disconnected holds jobs. */
+    /** For how long a disconnected standby blocks jobs. */
     enum Lost {
-        /** For {@link #PATIENCE}. After that, the standby is only reported. */
+        /** A disconnected standby blocks jobs for {@link #PATIENCE}, and after that is only reported. */
         HOLDS_FOR_A_WHILE,
         HOLDS_UNTIL_SKIPPED
     }
 
-    /** Long enough for a restart of a standby or its machine. */
+    /** For how long a disconnected standby blocks jobs by default: long enough for a restart of its machine. */
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    /** For how long a standby that no longer holds jobs is reported. */
+    /** For how long a disconnected standby stays in reports, although it no longer blocks jobs. */
     private static final Duration MEMORY = Duration.ofDays(1);
 
     /**
-     * Consumers of logical replication are connected to a database, and programs that only copy the log replay nothing.
+     * Reads the physical standbys. Logical consumers are excluded because they have a database, and tools such as
+     * {@code pg_receivewal} because they have no {@code replay_lsn}.
      */
     private static final String STANDBYS = """
             select application_name, host(client_addr),
@@ -55,7 +56,10 @@ final class Standbys {
               and pid in (select pid from pg_stat_activity where datid is null)
             """;
 
-    /** The name is the one that the server had while it was a standby. */
+    /**
+     * Reads the primary's identity and WAL positions, and the {@code application_name} that it had while it was a
+     * standby.
+     */
     private static final String POSITION = """
             select system_identifier, substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8), pg_current_wal_flush_lsn() - '0/0',
               coalesce(
@@ -68,15 +72,15 @@ final class Standbys {
             from pg_control_system()
             """;
 
-    /** The most that a record is expected to take in the log. */
+    /** The largest expected size of a WAL record. */
     private static final long RECORD_BYTES = 4 * CommitsOnDisk.PAGE;
 
     private static final double NANOS = 1e9;
 
-    /** A name that somebody has chosen, and that can be a part of a host's name. */
+    /** Matches an {@code application_name} that is valid as a part of a host name. */
     private static final Pattern OWN_NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9._-]*[A-Za-z0-9_])?");
 
-    /** That of a standby for which nobody has chosen one. */
+    /** Matches the default {@code application_name} of a standby, which does not identify it. */
     private static final Pattern USUAL_NAME = Pattern.compile("walreceiver|");
 
     private final Moments moments;
@@ -84,9 +88,9 @@ final class Standbys {
     private CommitsOnDisk commits = new CommitsOnDisk();
     private final WalSenders senders = new WalSenders();
     private String history = "";
-    /** The newest place where the log on disk ended with a record. */
+    /** The primary's latest flush position that was at the end of a WAL record rather than at a page boundary. */
     private long recordEnd;
-    /** When the standbys were last connected. */
+    /** When each standby was last seen connected to the primary. */
     private final Map<InstanceKey, Long> connectedNanos = new HashMap<>();
 
     Standbys(Moments moments) {
@@ -97,16 +101,16 @@ final class Standbys {
         synchronized (before) {
             connectedNanos.putAll(before.connectedNanos);
             senders.succeed(before.senders);
-            // The store before the reload goes on until this one has been read.
+            // Copy the clock, because the old store keeps using it until the new store takes over.
             clock = before.clock.copy();
             history = before.history;
             recordEnd = before.recordEnd;
         }
     }
 
-    /** The lag of each standby in seconds. */
+    /** Reads the lag of each standby in seconds from the primary. */
     Map<InstanceKey, Follower> ask(SqlConnection primary, long askedNanos, Lost lost) throws SQLException {
-        // In this order: a standby cannot have replayed what the primary has not written.
+        // Read the primary's position first, so that a standby that has caught up is at or past that position.
         Table position = primary.query(POSITION);
         return read(position, primary.query(STANDBYS), askedNanos, lost);
     }
@@ -119,7 +123,7 @@ final class Standbys {
             commits = new CommitsOnDisk();
             history = latest;
             recordEnd = 0;
-            forgetOne(name(primary[3], primary[4])); // the primary may have been a standby until now
+            forgetOne(name(primary[3], primary[4])); // a newly promoted primary is no longer expected as a standby
         }
         long written = number(primary[2]);
         recordEnd = written % CommitsOnDisk.PAGE == 0 ? recordEnd : written;
@@ -142,7 +146,7 @@ final class Standbys {
             InstanceKey name = name(standby[0], standby[1]);
             connected.add(new WalSenders.Sender(name, String.valueOf(standby[5]), String.valueOf(standby[6])));
             Reading lag = lag(place(applied(number(standby[2]), number(standby[4]), written)), askedNanos);
-            // Several can have one name.
+            // If several standbys have the same name, the worst lag counts.
             lags.merge(name, new Follower(lag, false), (one, other) -> seconds(one) > seconds(other) ? one : other);
         }
         Set<InstanceKey> present = new HashSet<>();
@@ -161,12 +165,15 @@ final class Standbys {
         return lags;
     }
 
-    /** Tells standbys of one name apart when one is missing: {@code standby.db}, {@code standby.db.no2}, and so on. */
+    /**
+     * Numbers the standbys that share a name, so that a missing one can be reported: {@code standby.db},
+     * {@code standby.db.no2}.
+     */
     private static InstanceKey numbered(InstanceKey name, long number) {
         return number == 1 ? name : new InstanceKey(name.host() + ".no" + number, InstanceKey.NO_PORT);
     }
 
-    /** Expects one standby less under this name. */
+    /** Stops expecting one of the standbys with this name to be connected. */
     private void forgetOne(InstanceKey name) {
         long last = 1;
         while (connectedNanos.containsKey(numbered(name, last + 1))) {
@@ -176,8 +183,8 @@ final class Standbys {
     }
 
     /**
-     * By its application, which is its {@code cluster_name} if that is set. Debian calls all of them alike, such as
-     * {@code 17/main}: those have their address.
+     * Names a standby by its {@code application_name}, which defaults to {@code cluster_name}. If that is generic, like
+     * Debian's {@code 17/main}, the client address is used.
      */
     static InstanceKey name(@Nullable Object application, @Nullable Object address) {
         String its = String.valueOf(application);
@@ -193,10 +200,9 @@ final class Standbys {
     }
 
     /**
-     * Up to where a standby has applied the log. While nobody commits, a primary writes its log down in whole pages,
-     * the last of which ends within a record, and nobody can replay that. A replay that hangs just there looks the
-     * same, until the next commit. With {@code synchronous_commit = off}, the log on disk often ends with a page, too,
-     * and a standby that lacks earlier records hangs.
+     * Returns a standby's effective replay position. While nothing commits, the primary flushes whole WAL pages, so the
+     * last record is incomplete and cannot be replayed. A standby that lacks only that record counts as caught up. A
+     * replay that hangs exactly there is noticed at the next commit.
      */
     private long applied(long replayed, long received, long written) {
         boolean hasAll = written % CommitsOnDisk.PAGE == 0
@@ -214,7 +220,10 @@ final class Standbys {
         return new WalPosition("", 0, bytes);
     }
 
-    /** A standby that lacks what the primary had when it was first asked can be behind by any time. */
+    /**
+     * Returns a standby's lag, or a failure if it has not reached freno's first sample of the primary, so that its lag
+     * has no bound.
+     */
     private Reading lag(WalPosition replayed, long askedNanos) {
         OptionalLong completeNanos = clock.completeUntilNanos(replayed);
         return completeNanos.isPresent()

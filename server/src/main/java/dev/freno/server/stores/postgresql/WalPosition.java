@@ -5,11 +5,11 @@ import dev.freno.core.reading.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a server has come in the write-ahead log of its cluster.
+ * A position in the write-ahead log of a PostgreSQL cluster.
  *
- * @param cluster the number by which servers of one origin know each other; empty where it is not told
- * @param timeline which history this is: after a failover a new one begins, and who still writes the old one has not the new one's log
- * @param lsn the place in the log, in bytes
+ * @param cluster the {@code system_identifier} from {@code pg_control_system()}; empty if unknown
+ * @param timeline the timeline id, which each promotion increases
+ * @param lsn the log sequence number, in bytes
  */
 public record WalPosition(String cluster, long timeline, long lsn) implements Position {
     @Override

@@ -43,7 +43,7 @@ final class WalSenders {
                 .collect(Collectors.groupingBy(activity -> activity.sender().name(), Collectors.counting()));
     }
 
-    /** Continues with what the store knew before a reload. */
+    /** Inherits the activity of the WAL senders from before a reload. */
     void succeed(WalSenders before) {
         byPid = before.byPid;
     }

@@ -15,21 +15,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a server is in the log of its cluster, and whom it follows. It is asked all the time, so that each role has a
- * question of its own: that to a primary takes a third of the time. For one connection, which survives a promotion.
+ * Reads a PostgreSQL server's role, WAL position and replication source. Primaries and standbys have separate queries,
+ * because these run very often and the primary's takes a third of the time. One instance per connection, which survives
+ * a promotion.
  */
 final class WalStatusReader {
     private static final String ID = "select (select system_identifier from pg_control_system()),"
             + " extract(epoch from pg_postmaster_start_time())";
 
-    /** No row of a standby. It is asked so often that its length counts where a server logs all statements. */
+    /**
+     * Reads a primary's WAL positions, and returns no row on a standby. Kept short, because servers may log every
+     * statement.
+     */
     private static final String PRIMARY =
             "select pg_current_wal_flush_lsn() - '0/0', pg_current_wal_insert_lsn() - '0/0',"
                     + " pg_current_snapshot() where not pg_is_in_recovery()";
 
     /**
-     * What a primary is asked now and then: its timeline, which stays while it leads, a setting, and how many standbys
-     * it has. Those that have a database read changes, and without the right to see others, there are none.
+     * Reads a primary's rarely changing values: its timeline, {@code wal_writer_delay}, and the number of physical
+     * standbys. That number is 0 if the account may not see other sessions.
      */
     private static final String LEADER = """
             select ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int,
@@ -62,14 +66,14 @@ final class WalStatusReader {
     private final Replay replay;
     private String cluster = "";
     private String id = "";
-    /** What {@link #LEADER} was last answered; null for a standby. */
+    /** The primary's cached timeline, {@code wal_writer_delay} and number of standbys; null on a standby. */
     private @Nullable Object @Nullable [] leader;
 
     private long leaderNanos;
 
     private boolean isStandby;
     private boolean isAurora;
-    /** Whether it is known to be none of Aurora. */
+    /** Whether the server is known not to be an Aurora instance. */
     private boolean isUsual;
 
     WalStatusReader(SqlConnection connection, Moments moments) {
@@ -79,17 +83,17 @@ final class WalStatusReader {
         this.replay = new Replay(connection, moments);
     }
 
-    /** By which the server is known; empty until it was asked. */
+    /** Returns the server's id, made of its system identifier and start time; empty before the first probe. */
     String id() {
         return id;
     }
 
-    /** Which others have the same origin; empty until it was asked, and on Aurora. */
+    /** Returns the server's system identifier; empty before the first probe, and on Aurora. */
     String cluster() {
         return cluster;
     }
 
-    /** Whether the server is one of Aurora, which has no such place; false until it was asked. */
+    /** Returns whether the server is an Aurora instance, which has no WAL position; false before the first probe. */
     boolean isAurora() {
         return isAurora;
     }
@@ -129,7 +133,7 @@ final class WalStatusReader {
         }
         ServerState state = asked();
         if (state == null) {
-            // It has another role than when it was last asked.
+            // No row means that the server's role has changed since the last probe.
             isStandby = !isStandby;
             state = asked();
         }
@@ -194,9 +198,9 @@ final class WalStatusReader {
     }
 
     /**
-     * While nobody commits, a primary writes its log down in whole pages, the last of which ends within a record, and
-     * nobody can replay that. So a standby that waits for the rest of it has all there is. It is asked only then: a
-     * replay that hangs may look as if it still waited.
+     * Returns whether the standby's startup process is waiting for more WAL. While nothing commits, the primary flushes
+     * whole pages, so the last record is incomplete. A standby that waits for the rest of that record has replayed all
+     * it can.
      */
     private boolean waitsForMore() throws SQLException {
         List<@Nullable Object[]> startup = connection.query(WAITS_FOR_MORE).rows();

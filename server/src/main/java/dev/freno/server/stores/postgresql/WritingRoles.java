@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many bytes of the log each role has written on a primary: by {@code pg_stat_statements}, or else, from PostgreSQL 18 on, by what each
- * session has written, of which the last bit is lost when it ends. Both count a statement when it is over; how far the log itself has come
- * shows what is missing. For one connection.
+ * Reads how many WAL bytes each role has written on a primary, from {@code pg_stat_statements}, or else from the
+ * per-session statistics of PostgreSQL 18, which miss a session's last writes. Both count a statement only when it
+ * ends; the total WAL growth shows how much is missing. One instance per connection.
  */
 final class WritingRoles {
     private static final int BY_SESSION = 180_000;
@@ -24,13 +24,16 @@ final class WritingRoles {
             + " (select quote_ident(nspname) from pg_extension join pg_namespace n on n.oid = extnamespace"
             + " where extname = 'pg_stat_statements'), current_user";
 
-    /** Without {@code pg_monitor}, the start of another role's session is null. */
+    /**
+     * Reads each session's WAL bytes. Without {@code pg_monitor}, {@code backend_start} is null for other roles'
+     * sessions.
+     */
     private static final String SESSIONS = "select usename, concat(pid, ' ', backend_start), wal_bytes"
             + " from pg_stat_activity, pg_stat_get_backend_wal(pid) where usename is not null and wal_bytes > 0";
 
     private Map<String, Long> sessions = Map.of();
 
-    /** Of all sessions that there were. */
+    /** The WAL bytes of each role, summed over all sessions seen so far. */
     private final Map<String, Long> written = new HashMap<>();
 
     Accounts ask(SqlConnection connection) throws SQLException {
@@ -38,7 +41,7 @@ final class WritingRoles {
         String started = String.valueOf(server[0]);
         long log = Long.parseLong(String.valueOf(server[1]));
         if (server[3] != null) {
-            // Without the texts of the statements, which are in a file.
+            // The argument false skips the query texts, which the server would read from a file.
             Table told = connection.query(
                     "select rolname, sum(wal_bytes) from " + server[3] + ".pg_stat_statements(false) s"
                             + " join pg_roles r on r.oid = s.userid where wal_bytes > 0 group by 1",

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a reading of a server's answer: one usable number, or a failure that says why there is none. Pure. */
+/** Converts a query result into a reading: one usable number, or a failure that explains why there is none. */
 public final class AnswerReader {
     private static final Pattern NUMBER = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,4})?");
     private static final Pattern VARIABLES = Pattern.compile("\\bvariables\\b", Pattern.CASE_INSENSITIVE);
@@ -17,7 +17,7 @@ public final class AnswerReader {
 
     private AnswerReader() {}
 
-    /** The number in an answer of one row and one column. */
+    /** Reads the number from a result that must have one row and one column. */
     public static Reading onlyNumber(Table answer, long atNanos) {
         if (answer.rowCount() == 1 && answer.columns().size() != 1) {
             return unusable(answer.columns().size() + " columns instead of one", atNanos);
@@ -25,7 +25,10 @@ public final class AnswerReader {
         return cellOfOnlyRow(answer, 0, atNanos);
     }
 
-    /** The answer to a statement of the operator's that shows a name and a value. */
+    /**
+     * Reads the result of a configured {@code SHOW} statement. If {@code SHOW VARIABLES} returns no row, the failure
+     * suggests an alternative, such as {@code SHOW GLOBAL STATUS}.
+     */
     public static Reading shownNumber(String sql, Table answer, long atNanos) {
         if (answer.rowCount() > 0 || !VARIABLES.matcher(sql).find()) {
             return shownNumber(answer, atNanos);
@@ -36,7 +39,7 @@ public final class AnswerReader {
         return unusable("no row: there is no such variable; " + instead, atNanos);
     }
 
-    /** The number in the second column of an answer of one row, as of a name and a value. */
+    /** Reads the number in the second column of a one-row result, as returned by {@code SHOW GLOBAL STATUS LIKE}. */
     public static Reading shownNumber(Table answer, long atNanos) {
         if (answer.rowCount() == 1 && answer.columns().size() < 2) {
             return unusable("no second column", atNanos);
@@ -50,7 +53,7 @@ public final class AnswerReader {
                 : unusable(answer.rowCount() == 0 ? "no row" : answer.rowCount() + " rows instead of one", atNanos);
     }
 
-    /** The number beside the word "enabled", as of a counter that can be switched off. */
+    /** Reads an InnoDB counter from a row of status and count. Returns a failure if the counter is not enabled. */
     public static Reading enabledCounter(Table answer, long atNanos) {
         boolean isEnabled = answer.rowCount() == 1
                 && "enabled".equalsIgnoreCase(String.valueOf(answer.rows().getFirst()[0]));

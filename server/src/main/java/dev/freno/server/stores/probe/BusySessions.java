@@ -9,13 +9,14 @@ import dev.freno.server.net.Table;
 import java.time.Duration;
 
 /**
- * How many sessions of a primary execute something at a time, and wait neither for a lock nor for their client. A single count jumps with each short
- * statement, so this is the mean of about the last half second. For one connection.
+ * Averages the number of sessions on a primary that are executing, and wait neither for a lock nor for their client. A
+ * single count jumps with each short statement, so the mean covers about half a second. One instance per connection.
  */
 public final class BusySessions {
     /**
-     * The metric. A server lists all its sessions for each count, so it is not asked more often than the mean needs. How many are too many depends on its
-     * processors, which it does not tell: the threshold here is only what the values are shown against.
+     * The definition of the busy-sessions metric. Each count makes the server list all sessions, so probes are 100 ms
+     * apart. The right limit depends on the server's CPU count, which is unknown, so the default threshold is only a
+     * scale for display.
      */
     public static final KindMetric METRIC =
             new KindMetric(Measure.NUMBER, Ask.PRIMARY, 40, Duration.ofMillis(100), Counts.WITH_THRESHOLD, null);
@@ -26,7 +27,7 @@ public final class BusySessions {
     private long atNanos;
     private boolean hasBegun;
 
-    /** The mean with this count, which is the only number of the answer. */
+    /** Adds a session count, given as a result with one number, and returns the new moving average. */
     public Reading add(Table count, long askedNanos) {
         Reading reading = AnswerReader.onlyNumber(count, askedNanos);
         if (!(reading instanceof Reading.Value value)) {

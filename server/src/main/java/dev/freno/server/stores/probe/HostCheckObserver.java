@@ -1,13 +1,16 @@
 package dev.freno.server.stores.probe;
 
-/** Counts checks of hosts. Called on many threads, with the lock of a store: quick, never throws. */
+/**
+ * Counts the HTTP checks of hosts. Called on many threads with a store's lock held, so it must be quick and never
+ * throw.
+ */
 public interface HostCheckObserver {
-    /** A check was answered with this status, whatever the host took for one. */
+    /** Counts an HTTP check that the host answered, with any status code. */
     void answered(int status);
 
-    /** A check was not answered in time. */
+    /** Counts an HTTP check that failed or timed out. */
     void failed();
 
-    /** It would have been time to check so many hosts, of a store that has no check. */
+    /** Counts the HTTP checks that were due but not sent, because the store has no HTTP check configured. */
     void skipped(int hosts);
 }

@@ -21,17 +21,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP checks of the hosts of one store, by which whoever runs a host takes it out: only an answer of 404 does. A new host is
- * asked at once, and then all every five seconds. Hosts that the configuration ignores are not checked, and without a check every
- * host passes. Guarded by the store.
+ * Runs the HTTP checks of one store's hosts. An operator takes a host out of the store by making its check return 404;
+ * no other result excludes it. A new host is checked at once, and then every five seconds. Ignored hosts are not
+ * checked, and if no check is configured, every host passes. Guarded by the store's lock.
  */
 public final class HostChecks {
     public static final Duration INTERVAL = Duration.ofSeconds(5);
 
-    /** How long a check may take. */
+    /** The timeout of one HTTP check. */
     static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** How many hosts of a store are asked at the same time. */
+    /** The maximum number of concurrent HTTP checks in one store. */
     public static final int MAX_ASKING = 256;
 
     private static final int NOT_FOUND = 404;
@@ -40,26 +40,28 @@ public final class HostChecks {
     private final Parts parts;
     private final Listener listener;
     private final Map<InstanceKey, Check> checks = new HashMap<>();
-    /** Those that are not under way, the one that has been due for longest first: where places are few, each gets its turn. */
+    /** The HTTP checks that are not running, ordered by due time, so that each host gets its turn under load. */
     private final Queue<Check> next = new PriorityQueue<>(Comparator.comparingLong(check -> check.dueNanos));
 
-    /** Results from before a reload, for the hosts that are still there. */
+    /** The HTTP check results from before a reload, used for the hosts that remain in the store. */
     private Map<InstanceKey, HostCheckResult> former = Map.of();
 
     private final String target;
     private int asking;
     private long nextCountNanos;
 
-    /** Makes a request for the status of a host's answer; see {@link dev.freno.server.net.HttpFetcher#status}. */
+    /**
+     * Sends an HTTP request to a host and returns the status code; see {@link dev.freno.server.net.HttpFetcher#status}.
+     */
     @FunctionalInterface
     public interface Asker {
         Future<Integer> status(String host, int port, String target, Duration deadline);
     }
 
-    /** What the checks of all stores share. */
+    /** The services that the HTTP checks of all stores share. */
     public record Parts(Asker asker, HostCheckObserver observer, Events events, RandomGenerator random) {}
 
-    /** Takes the answers, on any thread, and leads them back to {@link #ended}. */
+    /** Receives the result of an HTTP check on any thread, and must pass it to {@link #ended} with the store's lock. */
     @FunctionalInterface
     public interface Listener {
         void ended(InstanceKey host, @Nullable Integer status, @Nullable Throwable failure);
@@ -85,18 +87,18 @@ public final class HostChecks {
                 config.httpCheck() == null ? "" : target(config.httpCheck().path());
     }
 
-    /** As it is sent: in ASCII, without a fragment. */
+    /** Converts a configured path into an HTTP request target: percent-encoded ASCII, without a fragment. */
     public static String target(String path) {
         URI url = URI.create(URI.create("http://host/" + path).toASCIIString());
         return url.getRawQuery() == null ? url.getRawPath() : url.getRawPath() + "?" + url.getRawQuery();
     }
 
-    /** Begins with the results of other checks of the same store: they hold until each host has been asked again. */
+    /** Inherits the HTTP check results from before a reload. They apply until each host has been checked again. */
     public void succeed(HostChecks before) {
         former = before.checks.keySet().stream().collect(Collectors.toMap(Function.identity(), before::result));
     }
 
-    /** The store has exactly these hosts from now on: others are forgotten, new ones are asked at the next tick. */
+    /** Replaces the hosts. Removed hosts are forgotten, and new ones are checked at the next tick. */
     public void hostsChanged(Collection<InstanceKey> hosts) {
         if (checks.keySet().retainAll(Set.copyOf(hosts))) {
             next.removeIf(check -> checks.get(check.host) != check);
@@ -111,7 +113,7 @@ public final class HostChecks {
         return check;
     }
 
-    /** What the latest check of a host said. */
+    /** Returns the result of a host's latest HTTP check. */
     public HostCheckResult result(InstanceKey host) {
         Check check = checks.get(host);
         return config.httpCheck() == null
@@ -119,11 +121,11 @@ public final class HostChecks {
                 : check == null ? HostCheckResult.AWAITED : check.result;
     }
 
-    /** Asks the hosts whose time has come. */
+    /** Starts the HTTP checks that are due. */
     public void tick(long nowNanos) {
         StoreConfig.HttpCheck settings = config.httpCheck();
         if (settings == null) {
-            // Readers of the original's counters expect those, too, that are not made.
+            // The original freno counts skipped HTTP checks, too, and dashboards may rely on that counter.
             if (nowNanos >= nextCountNanos && !checks.isEmpty()) {
                 nextCountNanos = nowNanos + INTERVAL.toNanos();
                 parts.observer().skipped(checks.size());
@@ -136,7 +138,7 @@ public final class HostChecks {
             Check check = next.remove();
             check.isAsked = true;
             asking++;
-            // Hosts that joined together are not always asked together.
+            // A random first interval spreads the checks of hosts that joined together.
             check.dueNanos = nowNanos
                     + (check.dueNanos == Long.MIN_VALUE
                             ? parts.random().nextLong(INTERVAL.toNanos())
@@ -147,7 +149,7 @@ public final class HostChecks {
         }
     }
 
-    /** A host has answered, or has not; whether that makes a difference. */
+    /** Records the status code or failure of an HTTP check, and returns whether the host's result has changed. */
     public boolean ended(InstanceKey host, @Nullable Integer status, @Nullable Throwable failure) {
         asking--;
         if (status == null) {
@@ -177,7 +179,7 @@ public final class HostChecks {
         return failure == null ? "no answer" : String.valueOf(failure.getMessage());
     }
 
-    /** That a new host passes goes without saying. */
+    /** Publishes an event for a changed HTTP check result, except when a new host passes its first check. */
     private void tell(InstanceKey host, HostCheckResult before, HostCheckResult now, String detail) {
         StoreKey store = config.spec().key();
         switch (now) {
@@ -192,14 +194,14 @@ public final class HostChecks {
         }
     }
 
-    /** What the latest check of a host said. */
+    /** The result of a host's latest HTTP check. */
     public enum HostCheckResult {
-        /** No check has ended yet. */
+        /** The host's first HTTP check has not finished yet. */
         AWAITED,
         PASSED,
-        /** 404: the host is to be left out. */
+        /** The host returned 404, so it is left out of the store's metrics. */
         NOT_FOUND,
-        /** No answer in time. */
+        /** The HTTP request failed or timed out. The host still counts. */
         FAILED
     }
 }

@@ -6,17 +6,17 @@ import dev.freno.server.config.StoreConfig;
 import dev.freno.server.stores.check.FreshReadings;
 import java.time.Duration;
 
-/** How often the servers of a store are asked. Guarded by the store's lock. */
+/** Computes the intervals at which a store's servers are probed. Guarded by the store's lock. */
 public final class ProbeIntervals {
     /** The longest interval between two probes of the replication status while clients send checks. */
     public static final Duration REPLICATION_STATUS = Duration.ofSeconds(1);
 
-    /** The part of a threshold between two questions to the primary, while all replicas are far below it. */
+    /** The primary's position is probed at least this many times within the lowest lag threshold. */
     private static final int SAMPLES_PER_THRESHOLD = 10;
 
     private static final long MAX_SAMPLE_NANOS = Duration.ofMillis(500).toNanos();
 
-    /** The shortest time between two questions of one kind. */
+    /** The shortest interval between two probes of a primary's position. */
     private static final long SHORTEST_NANOS = Duration.ofMillis(10).toNanos();
 
     private static final double NANOS = 1e9;
@@ -26,17 +26,17 @@ public final class ProbeIntervals {
     private final ServerThreads threads;
     private final Duration standby;
 
-    /** Whether this node leads: else it answers no check. */
+    /** Whether this freno node is the leader. A follower answers no checks, and so probes less often. */
     private boolean leads;
 
-    /** Whether the servers are asked as those of a dormant store. */
+    /** Whether the servers are being probed at the slow rate of a dormant store. */
     private boolean isSlow;
 
     /**
-     * The pace of one store, on a node that does not lead yet.
+     * Creates the probe intervals of one store, on a node that is not the leader yet.
      *
-     * @param demand how closely clients look at it
-     * @param standby the least time between two questions while this node does not lead
+     * @param demand the thresholds and the activity of recent checks
+     * @param standby the shortest time between two probes while this node is not the leader
      */
     public ProbeIntervals(StoreConfig config, FreshReadings demand, ServerThreads threads, Duration standby) {
         this.config = config;
@@ -57,14 +57,17 @@ public final class ProbeIntervals {
         isSlow = true;
     }
 
-    /** Whether the store is no longer dormant, but was until now. */
+    /** Ends the slow probe rate if the store is no longer dormant, and returns whether that has just happened. */
     public boolean wakesUp() {
         boolean wakesUp = isSlow && !demand.isDormant();
         isSlow &= !wakesUp;
         return wakesUp;
     }
 
-    /** The time between two questions: as configured while this node leads and clients ask about the store, else longer. */
+    /**
+     * Returns the base probe interval: the configured one on the leader, and a longer one on a follower or while the
+     * store is dormant.
+     */
     public Duration interval() {
         Duration usual = config.probe().interval();
         Duration awake = leads ? usual : longer(usual, standby);
@@ -75,23 +78,23 @@ public final class ProbeIntervals {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
-    /** The time between two questions for a metric, unless its {@link Schedule} knows better. */
+    /** Returns the interval between two probes of a metric. {@link Schedule} may lengthen or shorten it. */
     public long metricNanos(int metric, long nowNanos) {
-        // Where a server is takes no more than to ask it for its lag: closely while a job wants to know the load.
+        // Reading a position is cheap, so the metric's minimum pause is dropped while a job requests the store's load.
         boolean isClose = ServerSettings.isByPosition(config, metric) && demand.wantsLoad(nowNanos);
         long pause = isClose ? 0 : ServerSettings.of(config).pause(metric).toNanos();
         return Math.max(Math.max(interval().toNanos(), pause), threads.leastIntervalNanos());
     }
 
-    /** The time before a server is asked again whom it follows. */
+    /** Returns the interval between two probes of a server's replication status. */
     public long replicationNanos() {
         return Math.max(REPLICATION_STATUS.toNanos(), isSlower() ? interval().toNanos() : 0);
     }
 
-    /** The time before a primary is asked again how far it has come. */
+    /** Returns the interval between two probes of a primary's write position. */
     public long positionNanos(boolean hasReplicas, long nowNanos) {
         if (!hasReplicas) {
-            // Nobody can be behind it: it is only of interest whether it takes writes.
+            // Without replicas there is no lag to measure. The probe only detects whether the primary is writable.
             return Math.max(MAX_SAMPLE_NANOS, standbyNanos());
         }
         double lowest = demand.lowestThreshold(nowNanos);
@@ -109,12 +112,14 @@ public final class ProbeIntervals {
         return Math.max(isWatched ? Math.min(usual, rare) : rare, Math.max(SHORTEST_NANOS, standbyNanos()));
     }
 
-    /** A node that receives no checks need not know the lag exactly. */
+    /**
+     * Returns the shortest position interval on a follower or for a dormant store, where lag need not be exact; else 0.
+     */
     private long standbyNanos() {
         return isSlower() ? interval().toNanos() / 2 : 0;
     }
 
-    /** Whether servers are asked more rarely than for checks. */
+    /** Returns whether the servers are probed less often than configured, as on a follower or for a dormant store. */
     private boolean isSlower() {
         return interval().compareTo(config.probe().interval()) > 0;
     }

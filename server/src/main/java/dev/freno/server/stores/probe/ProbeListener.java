@@ -1,6 +1,6 @@
 package dev.freno.server.stores.probe;
 
-/** The store as a {@link ServerLoop} sees it: it chooses the next probe, and receives the results. Thread-safe. */
+/** Chooses the next probe for a {@link ServerLoop}, and receives the results. The store implements it. Thread-safe. */
 public interface ProbeListener {
     /** Returns the next probe of the loop's server, with the instant at which the probe is due. */
     ProbeRequest next(ServerLoop from);

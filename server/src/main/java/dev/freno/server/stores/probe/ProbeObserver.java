@@ -2,9 +2,9 @@ package dev.freno.server.stores.probe;
 
 import dev.freno.core.reading.FailureKind;
 
-/** Counts probes. Called on the threads of all servers: quick, never throws. */
+/** Counts probes. Called on the probe threads of all servers, so it must be quick and never throw. */
 public interface ProbeObserver {
-    /** For those who do not count. */
+    /** An observer that counts nothing. */
     ProbeObserver NONE = new ProbeObserver() {
         @Override
         public void succeeded(long latencyNanos) {}
@@ -14,12 +14,12 @@ public interface ProbeObserver {
     };
 
     /**
-     * A query brought a value.
+     * Counts a probe that returned a value.
      *
-     * @param latencyNanos from sending the query to having the value
+     * @param latencyNanos the time from sending the query to receiving the value
      */
     void succeeded(long latencyNanos);
 
-    /** A query, or an attempt to connect, brought none. */
+    /** Counts a failed query or a failed connection attempt. */
     void failed(FailureKind kind);
 }

@@ -3,25 +3,28 @@ package dev.freno.server.stores.probe;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server is to be asked next, and when.
+ * The next probe of a server, and the instant at which it is due.
  *
- * @param metric its place among the store's, if the question is for one
- * @param atNanos monotonic nanoseconds; {@link Long#MAX_VALUE} if there is nothing to ask
- * @param because why the server is asked for its own account of a lag that cannot be measured elsewhere; null otherwise
+ * @param metric the metric's index in the store, if the probe reads a metric
+ * @param atNanos monotonic nanoseconds; {@link Long#MAX_VALUE} if no probe is planned
+ * @param because why the lag cannot be computed from positions, if the server's own figure is read instead; else null
  */
 public record ProbeRequest(
         Subject subject, int metric, long atNanos, @Nullable String because) {
     public static final ProbeRequest NONE = new ProbeRequest(Subject.REPLICATION, Long.MAX_VALUE);
 
     public enum Subject {
-        /** Whom it follows, and how far it has come. */
+        /** Reads the server's replication sources and its applied position. */
         REPLICATION,
-        /** Of a primary, how far it has come in writing. */
+        /** Reads a primary's write position and whether it is read-only. */
         PRIMARY_POSITION,
         METRIC,
-        /** A metric of everything that follows a primary and is no server. */
+        /** Reads a metric of a primary's consumers, such as its replication slots. */
         METRIC_OF_FOLLOWERS,
-        /** Nothing: the address leads to another server by now, which only a new connection reaches. */
+        /**
+         * Reconnects instead of querying, because the address now leads to another server than the open connection
+         * does.
+         */
         CONNECT_AGAIN
     }
 
@@ -33,12 +36,12 @@ public record ProbeRequest(
         this(subject, metric, atNanos, null);
     }
 
-    /** Asks a server at once how far behind it is, by its own account. */
+    /** Returns an immediate probe of the lag that the server itself reports, such as {@code Seconds_Behind_Source}. */
     public static ProbeRequest forItsOwnLag(int metric, @Nullable String because) {
         return new ProbeRequest(Subject.METRIC, metric, 0, because);
     }
 
-    /** Whichever of the two comes first; this one if they are due at the same time. */
+    /** Returns the probe that is due first; this one if both are due at the same time. */
     public ProbeRequest orSooner(ProbeRequest other) {
         return other.atNanos < atNanos ? other : this;
     }

@@ -11,37 +11,43 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a server is asked for each metric again. An age cannot grow faster than the clock, so that a reading says for how long the
- * lag stays within the threshold at least: a server far below it is left in peace for a while. What gives no value, or one above
- * the threshold, is asked once in each interval.
+ * Decides when each metric of one server is probed next. Lag cannot grow faster than the clock, so a reading far below
+ * the threshold stays valid for a while, and the next probe can wait. A metric that fails or exceeds its threshold is
+ * probed once in every interval.
  *
- * <p>Confined to the server's thread.
+ * <p>Guarded by the store's lock.
  */
 public final class Schedule {
-    /** A server that has just come, or come back, is asked once in each interval for this long. */
+    /** A new or recovered server is probed in every interval for this long, even if its lag is low. */
     private static final long SETTLING_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Of the time for which a lag is known to stay within the threshold, the part after which it is worth a look. */
+    /** Divides the time for which a low lag stays within the threshold, to give the pause before the next probe. */
     private static final int PARTS = 2;
 
-    /** What a probe may take beyond the time of the last one, to be back before a proof ends. */
+    /** A safety margin for a probe's round trip, so that the result arrives before the previous reading expires. */
     private static final long SPARE_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** Of the time for which a lag is known to stay within the threshold, the part that is kept for a slow answer. */
+    /** Divides the time for which a lag stays within the threshold, to give the reserve for a slow probe. */
     private static final int SLOW_PARTS = 4;
 
     private static final double NANOS = 1e9;
 
-    /** Thresholds that mean "never" must not lead around to the past. */
+    /** Caps computed durations, so that a huge threshold does not overflow into a due time in the past. */
     private static final double LONGEST_NANOS = Duration.ofDays(365).toNanos();
 
-    /** What clients wanted to know of a store lately: how closely its hosts are looked at depends on it. Thread-safe. */
+    /** The needs of a store's recent checks, which determine how often its hosts are probed. Thread-safe. */
     @FunctionalInterface
     public interface Demand {
-        /** The lowest threshold of their own that they brought, for the first metric; infinite where they brought none. */
+        /**
+         * Returns the lowest custom threshold that recent checks passed for the first metric; infinity if there was
+         * none.
+         */
         double lowestThreshold(long nowNanos);
 
-        /** Whether they asked how near the store is to its thresholds, as a job does that slows down in time. */
+        /**
+         * Returns whether a client has recently requested the store's load, as a job does to slow down before a
+         * refusal.
+         */
         default boolean wantsLoad(long nowNanos) {
             return false;
         }
@@ -51,7 +57,7 @@ public final class Schedule {
     private final ProbeSettings settings;
     private final Demand demand;
     private final long[] dueNanos;
-    /** Until when a good reading stands, whatever becomes of the server. Never later than the server is due. */
+    /** For each metric, until when its last good reading stays valid even if the server fails; at most its due time. */
     private final long[] cachedUntilNanos;
 
     private long settledNanos = Long.MAX_VALUE;
@@ -74,7 +80,7 @@ public final class Schedule {
         return nowNanos < cachedUntilNanos[metric];
     }
 
-    /** Asks for all metrics at this instant, sooner or later than planned, but for those that are cached. */
+    /** Moves the next probe of every metric to the given instant, or to the end of the metric's cache time if later. */
     public void askAt(long atNanos) {
         for (int metric = 0; metric < dueNanos.length; metric++) {
             askAt(metric, atNanos);
@@ -85,21 +91,21 @@ public final class Schedule {
         dueNanos[metric] = Math.max(atNanos, cachedUntilNanos[metric]);
     }
 
-    /** The last reading says nothing any more. */
+    /** Ends the cache time of a metric's last reading. */
     public void discard(int metric) {
         cachedUntilNanos[metric] = Long.MIN_VALUE;
     }
 
-    /** There is no connection: what is asked again is new. */
+    /** Records a lost connection, so that the server is probed in every interval for a while after it returns. */
     public void unsettle() {
         settledNanos = Long.MAX_VALUE;
     }
 
     /**
-     * There was an answer.
+     * Schedules the next probe of a metric after a probe has finished.
      *
-     * @param reading null if the answer alone gives no reading
-     * @param intervalNanos how often the server is asked at present
+     * @param reading null if the probe gave no reading by itself
+     * @param intervalNanos the present probe interval
      */
     public void read(int metric, @Nullable Reading reading, long askedNanos, long nowNanos, long intervalNanos) {
         dueNanos[metric] = next(askedNanos, nowNanos, intervalNanos);
@@ -113,7 +119,7 @@ public final class Schedule {
         }
         settledNanos = Math.min(settledNanos, nowNanos + SETTLING_NANOS);
         long latest = latestNanos(metric, value, nowNanos - askedNanos);
-        // A lag that may have passed the threshold is of no use to anybody.
+        // A lag at or above the threshold is not cached, so that recovery is noticed at once.
         boolean isBehind = isAge(metrics.get(metric), value) && leftNanos(metric, value) == 0;
         long cachedUntil = isBehind
                 ? value.atNanos()
@@ -126,12 +132,18 @@ public final class Schedule {
         cachedUntilNanos[metric] = cachedUntil;
     }
 
-    /** A fixed grid, so that a slow answer does not shift those after it; what was missed is left out. */
+    /**
+     * Returns the next instant on a fixed grid, so that a slow probe does not shift later ones. Missed slots are
+     * skipped.
+     */
     private static long next(long askedNanos, long nowNanos, long intervalNanos) {
         return askedNanos + intervalNanos * (1 + (nowNanos - askedNanos) / intervalNanos);
     }
 
-    /** For how long the server is left in peace. Where a lag goes can only be told of one that is looked at closely. */
+    /**
+     * Returns for how long probes can pause because the lag is far below the threshold. There is no pause if the lag's
+     * trend is needed, for foresight or for the load.
+     */
     private long restNanos(int metric, Value value) {
         MetricSpec spec = metrics.get(metric);
         boolean isFarBelow =
@@ -147,7 +159,10 @@ public final class Schedule {
         return spec.isAge() && !value.mayJump();
     }
 
-    /** The last instant to ask at, so that the answer is there before the lag could have passed the threshold, even a slow one. */
+    /**
+     * Returns the latest start of the next probe at which even a slow result arrives before the lag could exceed the
+     * threshold.
+     */
     private long latestNanos(int metric, Value value, long answerNanos) {
         long left = isAge(metrics.get(metric), value) ? leftNanos(metric, value) : 0;
         long slowNanos = Math.min(left / SLOW_PARTS, settings.deadline().toNanos());
@@ -155,13 +170,18 @@ public final class Schedule {
         return left == 0 ? Long.MAX_VALUE : value.atNanos() + Math.max(SPARE_NANOS / 2, left - spare);
     }
 
-    /** For how long after it was read a lag is within each threshold that somebody asks with; 0 if it is not. */
+    /**
+     * Returns for how long after a reading the lag is certain to stay within the lowest threshold in use; 0 if above.
+     */
     private long leftNanos(int metric, Value value) {
         double left = Math.max(0, lowestThreshold(metric, value.atNanos()) - value.value());
         return (long) Math.min(left * NANOS, LONGEST_NANOS);
     }
 
-    /** Read checks bring thresholds of their own for the first metric. */
+    /**
+     * Returns a metric's threshold, or a lower one that read checks have passed, which applies only to the first
+     * metric.
+     */
     private double lowestThreshold(int metric, long nowNanos) {
         double own = metrics.get(metric).threshold();
         return metric == 0 ? Math.min(own, demand.lowestThreshold(nowNanos)) : own;

@@ -8,22 +8,22 @@ import dev.freno.server.stores.topology.ServerState;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a server has answered to a {@link ProbeRequest}. */
+/** The result of a {@link ProbeRequest}. */
 public sealed interface ServerAnswer {
     record Replication(ServerState state) implements ServerAnswer {}
 
     record PrimaryPosition(LatestWrite written) implements ServerAnswer {}
 
     /**
-     * The answer to a question for a metric.
+     * The result of probing a metric.
      *
-     * @param reading null if the answer alone gives no reading, such as the first of the two that a rate needs
+     * @param reading null if one probe gives no reading, such as the first of the two samples that a rate needs
      */
     record Metric(@Nullable Reading reading) implements ServerAnswer {}
 
     record MetricOfFollowers(Map<InstanceKey, Follower> followers) implements ServerAnswer {}
 
-    /** Asks a server, and blocks until it has answered. */
+    /** Runs a probe on a session, and blocks until the server has answered. */
     static ServerAnswer to(ProbeRequest question, ServerSession session, long askedNanos) throws ServerException {
         return switch (question.subject()) {
             case REPLICATION -> new Replication(session.look());

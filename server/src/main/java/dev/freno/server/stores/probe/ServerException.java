@@ -9,28 +9,30 @@ import dev.freno.server.stores.topology.ServerState;
 import java.io.IOException;
 import java.net.ConnectException;
 
-/** There is no connection to a server, or no longer one. The message says why, and names no account. */
+/**
+ * A connection to a database server could not be made, or was lost. The message gives the reason, and names no account.
+ */
 public final class ServerException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final FailureKind kind;
 
-    @SuppressWarnings("serial") // nobody sends it anywhere
+    @SuppressWarnings("serial") // never serialised
     private final Note why;
 
     private final Retry retry;
     private final boolean isSilence;
 
     /**
-     * Why there is none.
+     * Creates an exception with a reason that can carry advice for the operator.
      *
-     * @param retry how soon another attempt may do better
+     * @param retry how soon another connection attempt may succeed
      */
     public ServerException(FailureKind kind, Note why, Retry retry) {
         this(kind, why, retry, false);
     }
 
-    /** The same where only people understand the reason. */
+    /** Creates an exception whose reason is plain text, without a cause that freno has advice for. */
     public ServerException(FailureKind kind, String detail, Retry retry) {
         this(kind, Note.of(detail), retry, false);
     }
@@ -44,8 +46,8 @@ public final class ServerException extends Exception {
     }
 
     /**
-     * The server was not reached at all. Only a refusal proves that its machine is up: the name of a dead one may be
-     * gone, too.
+     * Returns the exception for a server that could not be reached. Only "connection refused" proves that its machine
+     * is up: a failed DNS lookup does not, because a dead machine may lose its name.
      */
     public static ServerException unreachable(IOException why) {
         return new ServerException(
@@ -60,7 +62,9 @@ public final class ServerException extends Exception {
         return retry;
     }
 
-    /** Whether nobody answered, not even to refuse: the server's machine may be down, or the way to it. */
+    /**
+     * Returns whether the address did not respond at all, not even with a refusal: the machine or network may be down.
+     */
     public boolean isSilence() {
         return isSilence;
     }
@@ -73,12 +77,14 @@ public final class ServerException extends Exception {
         return why.text();
     }
 
-    /** What it means for a metric, or for all of them. */
+    /** Converts this exception into a failed reading of a metric. */
     public Reading.Failure reading(long atNanos) {
         return new Reading.Failure(kind, why, atNanos);
     }
 
-    /** What it says of a server that answers, but not to this question. */
+    /**
+     * Converts this exception into the state of a server that is reachable but rejects the replication status query.
+     */
     public ServerState refusal(String id) {
         return ServerState.refusing(id, kind, why);
     }

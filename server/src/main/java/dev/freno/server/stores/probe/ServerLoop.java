@@ -21,19 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Talks to one server of a store, from when it joins until it leaves: connects, asks what the store wants to know,
- * hands over the answer, and waits until the next question is due. All that it decides is when to connect.
+ * The probe loop of one server: connects, runs the probe that the store requests, hands over the result, and sleeps
+ * until the next probe is due. The loop itself only decides when to connect.
  *
- * <p>Runs on a thread of its own; {@link #askAt}, {@link #tryAgain} and {@link #close} may be called from any.
+ * <p>Runs on its own thread. {@link #askAt}, {@link #tryAgain} and {@link #close} may be called from any thread.
  */
 public final class ServerLoop implements Runnable {
-    /** How often it is looked whether the server's name still means the one that is connected. */
+    /** How often DNS is checked for whether the server's host name still resolves to the connected address. */
     private static final Duration NAME = Duration.ofSeconds(20);
 
     /**
-     * How long a silent server is waited for at most before another connection is made. Up to then it is as long as the
-     * silence has lasted: a server that was frozen for minutes finds a few connections, and the last one notices at
-     * once that it is back.
+     * The longest wait for a login to a frozen server before a new connection is opened. Each attempt waits as long as
+     * the outage has lasted so far. So few connections pile up on the server, and the last one notices its return at
+     * once.
      */
     private static final long LONGEST_PATIENCE_NANOS = Duration.ofMinutes(10).toNanos();
 
@@ -54,30 +54,27 @@ public final class ServerLoop implements Runnable {
     private volatile @Nullable Thread thread;
 
     private @Nullable ServerSession session;
-    /** The last one, if it broke: the server may still work on what it was asked. */
+    /** The last session, if it broke. The server may still be running that session's query. */
     private @Nullable ServerSession broken;
-    /** When the last connection was made. */
+    /** When the present or last connection was opened. */
     private long connectedNanos;
-    /** Whether everything was answered on it once. */
+    /** Whether every due probe has been answered at least once on the present connection. */
     private boolean isTried;
-    /** Since when each login has ended in silence; {@link #NEVER} if the last one did not. */
+    /** Since when every login has timed out; {@link #NEVER} if the last login did not time out. */
     private long silentNanos = NEVER;
-    /** When to connect again. */
+    /** When the next connection attempt is due. */
     private volatile long connectNanos = AT_ONCE;
-    /** When it is this server's turn to connect, of all that have to; {@link #NEVER} until it has asked for one. */
+    /** This server's slot in the node-wide rate limit for connection attempts; {@link #NEVER} if none is reserved. */
     private long turnNanos = NEVER;
-    /** Whether there was no connection when it was last tried. */
+    /** Whether the last connection failed, and no later one has completed a round of probes. */
     private boolean hasFailed;
-    /** Whether the server refuses the login, and is left alone until then, whoever asks. */
+    /** Whether the server refused the login or hung on a query, so that {@link #askAt} must not shorten the backoff. */
     private boolean isRefused;
 
-    /**
-     * The last bug, without its text, which may be another one each time. It may come back with each question, and
-     * would fill the log.
-     */
+    /** The class and location of the last unexpected exception. A bug that recurs in each probe is logged only once. */
     private String lastBug = "";
 
-    /** When to look up the server's name again. */
+    /** When the next DNS lookup of the server's host name is due. */
     private long nameNanos;
 
     private @Nullable CompletableFuture<List<InetAddress>> addresses;
@@ -124,12 +121,12 @@ public final class ServerLoop implements Runnable {
         disconnect();
     }
 
-    /** When the next step is due, if the last one gave this instant: somebody may have asked for one since. */
+    /** Returns when the next step is due: at the planned instant, or sooner if another thread has requested that. */
     public long dueNanos(long plannedNanos) {
         return isOpen && !mayTryAgain ? Math.min(plannedNanos, askAtNanos.get()) : 0;
     }
 
-    /** Connects if there is no connection, asks one question if one is due, and returns when there is more to do. */
+    /** Connects if necessary, runs one probe if one is due, and returns the instant of the next step. */
     public long step() {
         long hastened = askAtNanos.getAndSet(NEVER);
         connectNanos = isRefused ? connectNanos : Math.min(connectNanos, hastened);
@@ -177,9 +174,8 @@ public final class ServerLoop implements Runnable {
             return store.accept(this, question, ServerAnswer.to(question, connected, askedNanos), askedNanos);
         } catch (ServerException lost) {
             if (isTried && (lost.kind() == FailureKind.QUERY || lost.kind() == FailureKind.AUTH)) {
-                // Servers end connections for many reasons, and rights that were granted meanwhile need a new one. It
-                // is a
-                // failure if the next one breaks, too.
+                // Servers close connections for many reasons, and newly granted privileges need a new connection. So
+                // reconnect, and report a failure only if the new connection breaks, too.
                 giveUp();
                 return AT_ONCE;
             }
@@ -215,7 +211,7 @@ public final class ServerLoop implements Runnable {
         }
     }
 
-    /** The server has taken the connection and says nothing. That is reported as often as if it were tried again. */
+    /** Returns whether to keep waiting for a login that hangs. Each extension is reported to the store as a timeout. */
     private boolean waitsOn(long untilNanos) {
         long nowNanos = now();
         boolean waits = isOpen && !mayTryAgain && nowNanos < untilNanos;
@@ -225,9 +221,9 @@ public final class ServerLoop implements Runnable {
         return waits;
     }
 
-    /** There is no connection, or no longer one. Returns when to make another. */
+    /** Handles a failed or lost connection, and returns the instant of the next connection attempt. */
     private long lost(ServerException lost, long beganNanos) {
-        // One that lets freno in and leaves a question without an answer is not to get the next one at once.
+        // A server that accepts the login but hangs on a query must not get the next query at once.
         Retry retry = session != null && lost.kind() == FailureKind.TIMEOUT ? Retry.SLOWLY : lost.retry();
         giveUp();
         connectNanos = backoff.retryAt(retry, beganNanos, now());
@@ -250,7 +246,7 @@ public final class ServerLoop implements Runnable {
         }
     }
 
-    /** Whether the server's name stands for another one than the one that is connected. */
+    /** Returns whether the server's host name no longer resolves to the connected address, as after a DNS failover. */
     private boolean hasMoved(ServerSession connected) {
         InetAddress present = connected.address();
         if (present == null || now() < nameNanos) {
@@ -274,13 +270,14 @@ public final class ServerLoop implements Runnable {
         return hasMoved;
     }
 
-    /** When the next connection is due if there is none; any thread. */
+    /** Returns when the next connection attempt is due while there is no connection. Thread-safe. */
     public long nextLoginNanos() {
         return connectNanos;
     }
 
     /**
-     * Asks at this instant whether there is a question, and connects by then if the server lets freno in; any thread.
+     * Wakes the loop at the given instant to run due probes, and to reconnect unless the login was refused.
+     * Thread-safe.
      */
     public void askAt(long atNanos) {
         askAtNanos.accumulateAndGet(atNanos, Math::min);
@@ -288,14 +285,13 @@ public final class ServerLoop implements Runnable {
     }
 
     /**
-     * Whether the lag of many is measured by where this one is, so that its thread must not queue behind theirs; any
-     * thread.
+     * Marks the server as the primary of many replicas, whose probe thread must not queue behind theirs. Thread-safe.
      */
     public void isAwaitedByMany(boolean latest) {
         isAwaitedByMany = latest;
     }
 
-    /** Somebody may have changed what the server refused: it is tried at once. Any thread. */
+    /** Retries a refused login or query at once, because an operator may have fixed the cause. Thread-safe. */
     public void tryAgain() {
         mayTryAgain = true;
         LockSupport.unpark(thread);
@@ -305,7 +301,7 @@ public final class ServerLoop implements Runnable {
         return isOpen;
     }
 
-    /** Ends it soon: what is asked at present is waited for, within the deadline. Any thread. */
+    /** Asks the loop to end. A running probe first finishes or reaches its deadline. Thread-safe. */
     public void close() {
         isOpen = false;
         LockSupport.unpark(thread);
@@ -316,9 +312,9 @@ public final class ServerLoop implements Runnable {
     }
 
     /**
-     * How long to wait before the next attempt to connect: doubling, between half and the whole of the step by chance,
-     * for each {@link Retry} by itself. The wait counts from the beginning of the attempt that failed, so that an
-     * attempt that used up its deadline is followed by the next one almost at once. Confined to one thread.
+     * Exponential backoff with jitter for connection attempts, kept separately for each kind of {@link Retry}. The wait
+     * counts from the start of the failed attempt, so an attempt that timed out is followed by the next one almost at
+     * once. Not thread-safe.
      */
     public static final class Backoff {
         private final RandomGenerator random;
@@ -328,14 +324,14 @@ public final class ServerLoop implements Runnable {
             this.random = random;
         }
 
-        /** When to try again after an attempt that began and ended at these instants. */
+        /** Returns the instant of the next connection attempt, given the start and the end of the failed one. */
         long retryAt(Retry retry, long beganNanos, long nowNanos) {
             long step = stepNanos.getOrDefault(retry, retry.firstNanos());
             stepNanos.put(retry, Math.min(2 * step, retry.longestNanos()));
             return Math.max(beganNanos + jittered(step), nowNanos + jittered(Retry.SOON.firstNanos()));
         }
 
-        /** The host answers: the next failure begins with the shortest wait. */
+        /** Resets the backoff after a success, so that the next failure starts with the shortest wait. */
         void reset() {
             stepNanos.clear();
         }

@@ -10,83 +10,85 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a server. For one thread; everything blocks, for the store's deadline at most. After a {@link ServerException} it is
- * of no use.
+ * A connection to a database server, used by one thread. Each call blocks for at most the store's deadline. The session
+ * cannot be used after a {@link ServerException}.
  */
 public interface ServerSession extends AutoCloseable {
     /**
-     * Asks for a metric.
+     * Reads a metric from the server.
      *
-     * @param metric its place among the store's
-     * @param askedNanos the reading's instant
-     * @return null where there is an answer that is no reading by itself, as the first of the two that a rate needs
+     * @param metric the metric's index in the store
+     * @param askedNanos the timestamp for the reading
+     * @return null if one probe gives no reading, such as the first of the two samples that a rate needs
      */
     @Nullable Reading ask(int metric, long askedNanos) throws ServerException;
 
     /**
-     * Asks a primary for a metric of those that follow it and are no servers: each by its name.
+     * Reads a metric of a primary's consumers, such as replication slots, and returns the readings by consumer name.
      *
-     * @param metric its place among the store's
+     * @param metric the metric's index in the store
      */
     default Map<InstanceKey, Follower> followers(int metric, long askedNanos) throws ServerException {
         throw new UnsupportedOperationException();
     }
 
-    /** Whom the server follows, and how far it has come. */
+    /** Reads the server's replication status: its sources and its applied position. */
     default ServerState look() throws ServerException {
         throw new UnsupportedOperationException();
     }
 
-    /** Of a primary, how far it has come in writing. */
+    /** Reads a primary's write position and whether it is read-only. */
     default LatestWrite written() throws ServerException {
         throw new UnsupportedOperationException();
     }
 
-    /** Of a primary, how much each account has written. */
+    /** Reads how much each database account has written on a primary. */
     default Accounts accounts() throws ServerException {
         return new NotCounted("servers of this kind do not tell");
     }
 
-    /** Where the server was found, null where that cannot change. */
+    /** Returns the IP address of the connection; null if the address cannot change. */
     default @Nullable InetAddress address() {
         return null;
     }
 
-    /** Sends again at once what the server has refused: somebody may have changed something. */
+    /**
+     * Allows queries that the server has rejected to be sent again at once, since an operator may have fixed the cause.
+     */
     default void tryAgain() {}
 
     /**
-     * Ends what an earlier session may have left running on the server, which goes on with a question after nobody waits for the answer any more.
+     * Kills the query that a lost session may have left running on the server.
      *
-     * @return whether it is over
+     * @return whether that query has ended
      */
     default boolean ends(ServerSession earlier) throws ServerException {
         return true;
     }
 
-    /** Ends it. Does not wait for the server. */
+    /** Closes the connection without waiting for the server. */
     @Override
     void close();
 
     /**
-     * Something that follows a primary.
+     * The reading of a consumer of a primary's log, such as a standby or a replication slot.
      *
-     * @param isAbandoned whether nobody waits for it any more, so that it must not hold anybody up
+     * @param isAbandoned whether the consumer counts as given up, so that it must not block checks
      */
     record Follower(Reading reading, boolean isAbandoned) {}
 
-    /** What a primary tells of the accounts that write. */
+    /** A primary's write statistics per database account, or the reason why there are none. */
     sealed interface Accounts {}
 
     /**
-     * How much they have written.
+     * The cumulative writes of each database account on a primary.
      *
-     * @param server changes where another server answers, or the same one after a restart
-     * @param written by account, without freno's own, since some time that stays the same until somebody resets it
-     * @param log how much the log has grown since then, whoever wrote; 0 where nobody needs to know
+     * @param server an identifier that changes when another server answers, or after a restart
+     * @param written the writes of each account except freno's own, since the statistics were last reset
+     * @param log the growth of the log from all writers; 0 if it is not needed
      */
     record WrittenByAccount(Writers.Unit unit, String server, Map<String, Long> written, long log) implements Accounts {
-        /** There may be one for each customer; of more it is not told who writes. */
+        /** The most accounts for which writes are reported. Some databases have one account for each customer. */
         public static final int MAX_ACCOUNTS = 2_000;
 
         public WrittenByAccount {
@@ -94,6 +96,6 @@ public interface ServerSession extends AutoCloseable {
         }
     }
 
-    /** Why it does not tell, and what an operator can do about it. */
+    /** The reason why a primary has no write statistics per account, with advice for the operator. */
     record NotCounted(String why) implements Accounts {}
 }

@@ -10,13 +10,13 @@ import dev.freno.server.net.ServerLogins;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a kind of stores whose servers can be asked: every kind has such. */
+/** The settings of a store that are specific to its kind of database, and define how its servers are probed. */
 public interface ServerSettings extends KindSettings {
     /**
-     * What connects to the servers of one store. Asks nothing yet.
+     * Creates the connector for the servers of one store, without connecting yet.
      *
-     * @param deadline for a connect, and for each answer
-     * @throws IllegalArgumentException naming the culprit, if a setting cannot be used
+     * @param deadline the timeout for connecting, and for each query
+     * @throws IllegalArgumentException if a setting is invalid; the message names the setting
      */
     Connector connector(Duration deadline, Moments moments);
 
@@ -25,40 +25,44 @@ public interface ServerSettings extends KindSettings {
         throw new UnsupportedOperationException("this kind of store has no logins");
     }
 
-    /** Those of a store, whatever its kind. */
+    /** Returns the database-specific settings of a store. */
     static ServerSettings of(StoreConfig store) {
         return (ServerSettings) store.kind();
     }
 
-    /** Whether the positions of servers tell a metric of a store, by its place: then it is a lag. */
+    /** Returns whether the metric at this index is a lag that is computed from replication positions. */
     static boolean isByPosition(StoreConfig store, int metric) {
         return metric < store.databaseMetrics().size() && of(store).lag(metric) != Lag.OF_THE_SERVER;
     }
 
-    /** The primary, where the servers do not tell who that is; null where they do. */
+    /** Returns the configured address of the primary; null if the primary is found from the replication status. */
     default @Nullable InstanceKey primary() {
         return null;
     }
 
-    /** How the lag of a metric is told, by its place among the store's. */
+    /** Returns how the metric at this index is measured. */
     default Lag lag(int metric) {
         return Lag.OF_THE_SERVER;
     }
 
-    /** The least time between two questions for a metric. */
+    /** Returns the shortest time between two probes of a metric. */
     default Duration pause(int metric) {
         return metric(metric).pause();
     }
 
-    /** How a lag is told. */
+    /** The method by which a lag metric is measured. */
     enum Lag {
-        /** The server is asked for a number, whatever that means. */
+        /** The server reports the metric's value itself, and no positions are compared. */
         OF_THE_SERVER,
-        /** By the primary's position. */
+        /** The lag is computed by comparing the replica's position with its primary's. */
         BY_POSITION,
-        /** By the primary's position where the primary can be asked, and else by the number that the server tells. */
+        /**
+         * The lag is computed from positions if the primary can be probed. Otherwise the replica's own figure is used.
+         */
         BY_POSITION_IF_POSSIBLE,
-        /** Not what it is, but how long the server will need for all that the primary has written. */
+        /**
+         * The metric is the estimated time that the standby needs to replay everything that the primary has written.
+         */
         TO_COME
     }
 
@@ -66,23 +70,23 @@ public interface ServerSettings extends KindSettings {
     @FunctionalInterface
     interface Connector {
         /**
-         * Connects and logs in; blocks.
+         * Connects to a server and logs in, blocking until done.
          *
-         * @throws ServerException if there is no connection
+         * @throws ServerException if the connection or the login fails
          */
         ServerSession connect(InstanceKey server) throws ServerException;
 
         /**
-         * Goes on with what another one has learned of the same servers, which its readings rest on. To be called before the first
-         * connection; the other one may still be in use.
+         * Inherits the state that the connector from before a reload has collected about the servers. Must be called
+         * before the first connection. The old connector may still be in use.
          */
         default void succeed(Connector before) {}
 
         /**
-         * Connects after a session was lost. What that one left running there is ended first, so that a server that hangs does not get one
-         * question after the other.
+         * Reconnects, and first kills any query that the lost session left running, so that queries do not pile up on a
+         * server that hangs.
          *
-         * @throws ServerException or if it cannot be ended
+         * @throws ServerException if the connection fails, or the old query cannot be killed
          */
         default ServerSession connectAfter(@Nullable ServerSession lost, InstanceKey server) throws ServerException {
             ServerSession made = connect(server);

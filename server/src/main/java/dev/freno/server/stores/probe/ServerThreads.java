@@ -16,43 +16,48 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The threads that ask servers, one for each, and what they share. Thread-safe.
+ * Starts one probe thread for each server, and holds the rate limits that these threads share. Thread-safe.
  *
- * <p>Of a platform thread a probe costs less while the machine has time. Where it has none, hundreds of them take it from the compiler, from those
- * who answer checks, and from whoever holds a lock that they wait for. So many servers have virtual threads, of which only as many run at a time
- * as there are cores. The primary of many keeps a platform thread: behind its replicas it was asked so late that none of them could be proven to
- * be near it.
+ * <p>A probe is cheaper on a platform thread, but under CPU pressure hundreds of such threads starve the JIT compiler,
+ * the threads that answer checks, and lock holders. So beyond 200 servers, virtual threads are used. The primary of
+ * many replicas keeps a platform thread: queued behind its replicas, it would be probed too late to prove that their
+ * lag is low.
  */
 public class ServerThreads implements AutoCloseable {
     static final int MAX_PLATFORM = 200;
 
     /**
-     * The least time between two attempts to connect. To log in costs more than to ask, so that a thousand dead servers would take
-     * the time of the living when the machine is short of it.
+     * The shortest time between two connection attempts of the node. A login costs more CPU than a probe, so a thousand
+     * logins at once would delay the probes of connected servers.
      */
     private static final long CONNECT_NANOS = Duration.ofNanos(500_000).toNanos();
 
-    /** The same where the last attempt failed: a thousand dead servers took half a core. They have a queue of their own. */
+    /**
+     * The shortest time between two retries of failed connections, which have their own queue. Without this limit, a
+     * thousand dead servers took half a core.
+     */
     private static final long RETRY_NANOS = Duration.ofMillis(2).toNanos();
 
-    /** What a question takes of a core where thousands of servers are asked. */
+    /** The CPU time to budget for one probe when thousands of servers are probed. */
     private static final long ASK_NANOS = 150_000;
 
-    /** Fewer are not what keeps a machine busy. */
+    /** With fewer servers than this, probes are not the cause of CPU pressure, and are not slowed down for it. */
     private static final int MANY = 100;
 
-    /** So many times as late as turns are at present, the next one is. */
+    /**
+     * Under CPU pressure, the probe interval is at least this multiple of the average wake-up delay of probe threads.
+     */
     private static final int LATE = 8;
 
     private static final int LATE_SAMPLES = 64;
 
-    /** A lag of less than a second can still be proven then. */
+    /** The longest probe interval that CPU pressure can cause. It still allows proving a lag below one second. */
     private static final long LONGEST_NANOS = Duration.ofMillis(400).toNanos();
 
     /**
-     * For how long a server that nobody has reached may be down: its replicas notice that after a minute, unless they are set up otherwise
-     * ({@code replica_net_timeout}, {@code wal_receiver_timeout}), and say until then that they are up to date. After that it is
-     * rather a firewall.
+     * For how long an unresponsive server is presumed to be down. Its replicas report no lag until they time out, by
+     * default after a minute ({@code replica_net_timeout}, {@code wal_receiver_timeout}). After that, a firewall
+     * between freno and the server is the likelier cause.
      */
     private static final long DOUBT_NANOS = Duration.ofSeconds(65).toNanos();
 
@@ -66,7 +71,7 @@ public class ServerThreads implements AutoCloseable {
     private final LoginQueue logins = new LoginQueue();
     private final LoginQueue retries = new LoginQueue();
     private final Map<InstanceKey, Silence> silences = new ConcurrentHashMap<>();
-    /** How late turns are, on average. */
+    /** The moving average of how late probe threads wake up. */
     private volatile long lateNanos;
 
     private final ExecutorService names = Executors.newFixedThreadPool(
@@ -79,9 +84,9 @@ public class ServerThreads implements AutoCloseable {
     }
 
     /**
-     * Whether this thread is of the wrong kind: its task is to be started anew.
+     * Returns whether the current probe loop should be restarted on the other kind of thread, platform or virtual.
      *
-     * @param isUrgent whether many others wait for what it does, so that it must not queue behind them
+     * @param isUrgent whether many replicas depend on the loop's probes, so that it needs a platform thread
      */
     boolean isMisplaced(boolean isUrgent) {
         return Thread.currentThread().isVirtual() ? isUrgent : !isUrgent && running.get() > MAX_PLATFORM;
@@ -94,7 +99,7 @@ public class ServerThreads implements AutoCloseable {
     /**
      * Runs a task on a new thread.
      *
-     * @param isUrgent as in {@link #isMisplaced}
+     * @param isUrgent whether the task needs a platform thread even if the limit of those is reached
      */
     public void start(String name, boolean isUrgent, Runnable task) {
         boolean hasRoom = running.incrementAndGet() <= MAX_PLATFORM;
@@ -108,7 +113,10 @@ public class ServerThreads implements AutoCloseable {
         });
     }
 
-    /** How long to wait at least between two questions to a server: thousands would take more than all CPU, and no lag would be proven. */
+    /**
+     * Returns the shortest allowed interval between two probes of a server. It grows with the number of servers and
+     * with CPU pressure, so that probes cannot use up all CPU.
+     */
     long leastIntervalNanos() {
         int servers = running.get();
         long strain = servers < MANY ? 0 : Math.min(LATE * lateNanos, LONGEST_NANOS);
@@ -116,19 +124,19 @@ public class ServerThreads implements AutoCloseable {
     }
 
     /**
-     * A server's turn came so much later than it was to, since the machine had no time for it. If all went on as before, answers would come late,
-     * too, and servers that fail are asked the more often.
+     * Records by how much a probe thread woke up late. This delay measures CPU pressure, and lengthens the probe
+     * intervals.
      */
     void woke(long byNanos) {
-        // Whoever else writes at the same time knows as much.
+        // A lost update is harmless, because concurrent threads measure about the same delay.
         long before = lateNanos;
         lateNanos = before + (Math.min(byNanos, LONGEST_NANOS) - before) / LATE_SAMPLES;
     }
 
     /**
-     * When the next attempt to connect may begin; each instant is given once.
+     * Reserves the next slot in the rate limit for connection attempts, and returns its instant.
      *
-     * @param again whether the last one failed
+     * @param again whether the server's last attempt failed
      */
     long nextConnectNanos(boolean again) {
         long now = moments.now().nanos();
@@ -137,18 +145,18 @@ public class ServerThreads implements AutoCloseable {
     }
 
     /**
-     * Where those wait that have reached their server.
+     * Returns the queue in which a loop waits to log in after it has reached its server.
      *
-     * @param again whether the last attempt failed: servers that hang must not hold up others
+     * @param again whether the last attempt failed; retries queue separately, so that hanging servers delay no others
      */
     LoginQueue logins(boolean again) {
         return again ? retries : logins;
     }
 
     /**
-     * Since when nobody answers at a server, not even to refuse. A change of the configuration makes no difference.
+     * Records that a server did not respond at all, and returns since when that has been so. Reloads do not reset it.
      *
-     * @param nanos when this was tried last
+     * @param nanos the instant of the failed attempt
      */
     long silentSinceNanos(InstanceKey server, long nanos) {
         if (silences.size() >= MAX_SILENCES) {
@@ -163,27 +171,27 @@ public class ServerThreads implements AutoCloseable {
     }
 
     /**
-     * Whether a server may be down at which nobody answers, not even to refuse.
+     * Returns whether an unresponsive server may be down, that is, its replicas may not have noticed the outage yet.
      *
-     * @param beganNanos when this was tried last
+     * @param beganNanos the instant of the failed attempt
      */
     public boolean mayBeDown(InstanceKey server, long beganNanos, long nowNanos) {
         return nowNanos - silentSinceNanos(server, beganNanos) < DOUBT_NANOS;
     }
 
-    /** Somebody is there. */
+    /** Records that a server has responded, even if only by refusing the connection. */
     public void answered(InstanceKey server) {
         silences.remove(server);
     }
 
-    /** What a name stands for now. A name server that is slow holds nobody up but those who wait for this. */
+    /** Resolves a host name in the background, so that a slow DNS server does not delay probes. */
     protected CompletableFuture<List<InetAddress>> addresses(String name) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
                         return List.of(InetAddress.getAllByName(name));
                     } catch (UnknownHostException unknown) {
-                        // The server is where it was: a name server that fails is no reason to leave it.
+                        // An empty result keeps the present connection: a DNS failure is no reason to reconnect.
                         return List.of();
                     }
                 },

@@ -10,7 +10,7 @@ import java.util.function.Function;
 public abstract class SqlSession implements ServerSession {
     private final SqlConnection connection;
 
-    /** An answer that only a connection can give. */
+    /** One or more SQL queries on the session's connection that produce a result. */
     @FunctionalInterface
     public interface Question<T> {
         T ask() throws SQLException;
@@ -22,7 +22,7 @@ public abstract class SqlSession implements ServerSession {
 
     protected abstract ServerException failure(SQLException error);
 
-    /** Whether only another connection can do better, although this one still stands. */
+    /** Returns whether a failure can only be cured by reconnecting, although the connection is still open. */
     protected abstract boolean isHopeless(ServerException failure);
 
     @Override
@@ -42,19 +42,22 @@ public abstract class SqlSession implements ServerSession {
 
     @Override
     public final boolean ends(ServerSession earlier) throws ServerException {
-        // Only a proxy refuses this question, and it ends itself what its clients leave behind.
+        // Only a proxy rejects this statement, and a proxy itself ends the queries that its clients leave behind.
         return !(earlier instanceof SqlSession its) || answered(() -> connection.end(its.connection), refusal -> true);
     }
 
     /**
-     * What the server refuses is an answer, too; what breaks the connection is none. Nor is a question that the server itself has ended because it took
-     * too long: nothing is known of the server then, as if it had not answered.
+     * Runs a query, and converts an SQL error into a result with the given function. A broken connection or a statement
+     * timeout throws instead, because the state of the server is then unknown.
      */
     protected final <T> T answered(Question<T> question, Function<ServerException, T> refused) throws ServerException {
         return answered(question, refused, false);
     }
 
-    /** The same for a metric that says nothing of others: if the server has ended its question, the connection is kept for theirs. */
+    /**
+     * Runs a query like {@link #answered(Question, Function)}, but also converts a statement timeout into a result. So
+     * one slow metric does not close the connection that the other metrics use.
+     */
     protected final <T> T answeredAlone(Question<T> question, Function<ServerException, T> refused)
             throws ServerException {
         return answered(question, refused, true);

@@ -6,15 +6,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has servers asked without threads of its own: whoever lets the time of a simulation pass is given what asks each server, and calls it when it is
- * due.
+ * Runs probe loops without threads, for simulations. The simulation receives each loop, and steps it when it is due.
  */
 public abstract class SteppedThreads extends ServerThreads {
     protected SteppedThreads(Moments moments) {
         super(moments);
     }
 
-    /** What asks one server. */
+    /** The probe loop of one server, which the simulation runs step by step. */
     public static final class Loop {
         private final ServerLoop loop;
         private long plannedNanos;
@@ -23,12 +22,14 @@ public abstract class SteppedThreads extends ServerThreads {
             this.loop = loop;
         }
 
-        /** When the next step is due. What others find out can make that sooner. */
+        /**
+         * Returns when the loop's next step is due. The results of other servers' probes can move that instant forward.
+         */
         public long dueNanos() {
             return loop.dueNanos(plannedNanos);
         }
 
-        /** Does what is due, and waits for the server. Returns whether there is more to do: false once the store has no such server. */
+        /** Runs the step that is due, blocking on the server. Returns false once the server has left the store. */
         public boolean step() {
             if (!loop.isOpen()) {
                 loop.run();
@@ -39,10 +40,10 @@ public abstract class SteppedThreads extends ServerThreads {
         }
     }
 
-    /** A server is to be asked from now on. */
+    /** Receives the probe loop of a new server, to be stepped from now on. */
     protected abstract void begin(Loop loop);
 
-    /** The addresses that a name has now; empty if unknown. */
+    /** Resolves a host name in the simulation; returns an empty list if the name is unknown. */
     protected abstract List<InetAddress> find(String name);
 
     @Override

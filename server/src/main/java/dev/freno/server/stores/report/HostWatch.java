@@ -17,16 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows since when the hosts of a store fail, and publishes when one begins to and when it is back. That it fails for
- * another reason is published, too: the first one may have been an accident that hides what people have to repair. Only
- * a refused login is published each time that it changes; what else a host fails of may change all the time, so that it
- * is published less and less often.
+ * Tracks since when each host of a store has been failing, and publishes an event when a host fails or recovers. A
+ * changed reason is published too, because a transient error may hide the one that needs repair. Changes of a refused
+ * login are always published; other changes with exponential backoff.
  *
- * <p>Writes to the log when the store begins to go by what its replicas themselves say of their lag, and when it goes
- * by the primary's position again. Survives changes of the configuration. Guarded by the store's lock.
+ * <p>Also logs when the store falls back to the lag that its replicas report themselves, and when it returns to
+ * comparing positions. Survives reloads. Guarded by the store's lock.
  */
 public final class HostWatch {
-    /** For how long another reason is not published at first; doubled each time. */
+    /** The initial time during which a host's changed failure reason is not published. It doubles with each event. */
     static final Duration QUIET = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
@@ -34,17 +33,21 @@ public final class HostWatch {
 
     private final Events events;
     private final Map<HostMetric, Failing> failing = new HashMap<>();
-    /** The replicas that are believed how far behind they are. */
+    /** The replicas whose self-reported lag is in use, instead of a lag computed from positions. */
     private final Set<HostMetric> believed = new HashSet<>();
 
-    /** @param metric its name */
+    /**
+     * One metric on one host.
+     *
+     * @param metric the name of the metric
+     */
     record HostMetric(InstanceKey host, String metric) {}
 
     /**
-     * How a host fails.
+     * The state of a failing host.
      *
-     * @param published the last reason that was published
-     * @param quietNanos for how long after it another one is not
+     * @param published the failure in the last published event
+     * @param quietNanos for how long after that event a different reason is not published
      */
     private record Failing(long sinceNanos, Failure published, long quietNanos) {
         boolean hides(Failure failure) {
@@ -58,7 +61,7 @@ public final class HostWatch {
         this.events = events;
     }
 
-    /** The hosts that give no value for a metric, and since when, monotonic nanoseconds. */
+    /** Returns the hosts on which a metric is failing, each with the start of the failure in monotonic nanoseconds. */
     Map<InstanceKey, Long> failingSinceNanos(String metric) {
         Map<InstanceKey, Long> since = new HashMap<>();
         failing.forEach((known, its) -> {
@@ -69,7 +72,7 @@ public final class HostWatch {
         return since;
     }
 
-    /** The store has exactly these hosts and metrics from now on. */
+    /** Forgets the failures of hosts and metrics that are no longer in the store. */
     void hostsChanged(Collection<InstanceKey> hosts, Set<String> metrics) {
         failing.keySet().removeIf(known -> !hosts.contains(known.host()) || !metrics.contains(known.metric()));
         believed.removeIf(known -> !hosts.contains(known.host()) || !metrics.contains(known.metric()));

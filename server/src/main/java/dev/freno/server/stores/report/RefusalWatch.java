@@ -9,27 +9,27 @@ import dev.freno.server.stores.check.Refusal;
 import java.time.Duration;
 
 /**
- * Knows since when a store refuses writes, and publishes when that begins and when it is over. A refusal is published at once, unless it is
- * only that a metric has not been collected yet: that is normal at first, and published after {@link #FIRST_VALUES}. It is over when the store
- * has taken writes for {@link #SETTLED}: a store at its threshold is one event, not twenty a second.
+ * Tracks since when a store has refused writes, and publishes events for the start and the end. The start is published
+ * at once, except that missing first readings get {@link #FIRST_VALUES}. The end is published after the store has
+ * allowed writes for {@link #SETTLED}, so a store at its threshold causes one event, not twenty a second.
  *
  * <p>Survives changes of the configuration. Guarded by the store's lock.
  */
 final class RefusalWatch {
     static final Duration SETTLED = Duration.ofSeconds(1);
 
-    /** Within this time each metric should have been collected once. */
+    /** The time allowed for the first reading of each metric, before the lack of readings is published as a refusal. */
     static final Duration FIRST_VALUES = Duration.ofSeconds(10);
 
     private static final long NEVER = Refusal.NEVER;
 
     private final Events events;
     private Refusal refusal = Refusal.NONE;
-    /** Since when it takes writes, if it did not before. */
+    /** Since when the store has allowed writes again after a published refusal. */
     private long takesSinceNanos = NEVER;
-    /** The beginning of the refusal that was published, and whose end is to be. */
+    /** The start of the published refusal whose end has not been published yet. */
     private long publishedSinceNanos = NEVER;
-    /** When it is to be published that nothing has been collected. */
+    /** When to publish a refusal if the store still has no first readings. */
     private long missingNanos = NEVER;
 
     RefusalWatch(Events events) {
@@ -41,10 +41,10 @@ final class RefusalWatch {
     }
 
     /**
-     * Takes note of how the store is.
+     * Records whether the store refuses writes now, and publishes an event if a refusal has begun or ended.
      *
-     * @param decisive what decides about a check of the store now
-     * @param publishes whether this node is the one that publishes it
+     * @param decisive the finding that decides a check of the store now
+     * @param publishes whether this node publishes the start of a refusal, which only the leader does
      */
     void observe(StoreSpec store, Finding decisive, boolean publishes, long nowNanos) {
         if (decisive.reason() != Reason.OK) {
@@ -79,20 +79,26 @@ final class RefusalWatch {
         missingNanos = waits ? firstNanos : NEVER;
     }
 
-    /** The refusal is over, since no client asks any more. The end of a refusal that was published is so once it takes writes. */
+    /**
+     * Resets the refusal when the store becomes dormant. A published refusal still gets its end event once writes are
+     * allowed.
+     */
     void fellAsleep() {
         refusal = Refusal.NONE;
         takesSinceNanos = NEVER;
         missingNanos = NEVER;
     }
 
-    /** Another node has published what is so until now, or it was so under another name: a refusal is published again. */
+    /** Causes an ongoing refusal to be published again, after a change of leader or a renaming of the store. */
     void publishAgain() {
         publishedSinceNanos = NEVER;
         takesSinceNanos = NEVER;
     }
 
-    /** When there will be something to publish if nothing happens before, monotonic nanoseconds; {@link Long#MAX_VALUE} for never. */
+    /**
+     * Returns when the next event is due if no reading arrives, in monotonic nanoseconds; {@link Long#MAX_VALUE} for
+     * never.
+     */
     long dueNanos() {
         return takesSinceNanos == NEVER ? missingNanos : takesSinceNanos + SETTLED.toNanos();
     }

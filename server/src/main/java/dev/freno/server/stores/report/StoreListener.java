@@ -6,18 +6,21 @@ import dev.freno.core.store.InstanceKey;
 import java.util.Collection;
 import java.util.List;
 
-/** Hears what the hosts of one store tell, and what a check finds by it. Called with the store's lock held: quick, never blocks. */
+/**
+ * Receives the readings of one store's hosts, and the findings that checks derive from them. Called with the store's
+ * lock held, so it must be quick and never block.
+ */
 public interface StoreListener {
-    /** The store has exactly these hosts from now on. */
+    /** Receives the store's complete new set of hosts. */
     void hostsChanged(Collection<InstanceKey> latest);
 
-    /** A new reading of a host. */
+    /** Receives a host's new reading of a metric. */
     void accept(InstanceKey host, int metric, Reading reading);
 
-    /** What a check of the store finds from now on. */
+    /** Receives the present finding for each metric, as a check of the store would see it. */
     void observe(List<Finding> findings);
 
-    /** A listener that calls all of these. */
+    /** Returns a listener that forwards each call to all given listeners. */
     static StoreListener all(List<StoreListener> listeners) {
         return new StoreListener() {
             @Override

@@ -3,20 +3,23 @@ package dev.freno.server.stores.report;
 import dev.freno.server.net.JsonWriter;
 import org.jspecify.annotations.Nullable;
 
-/** What a feature knows of a store at one instant, for people and programs. Nothing is ever decided by it. Immutable. */
+/** Information that a feature adds to a store's report, for people and programs. It never affects checks. Immutable. */
 public interface StoreNote {
-    /** Its step in an explanation, in a word. */
+    /** Returns the one-word label of this note's step in the explanation of a check. */
     String name();
 
-    /** Puts it into the object of the store that is open. */
+    /** Writes this note's fields into the store's JSON object, which the caller has opened. */
     void put(JsonWriter json);
 
-    /** Changes if, and only if, the page should show it again. */
+    /** Returns a value that changes exactly when the web page should redraw this note. */
     Object look();
 
-    /** All of it in a sentence. */
+    /** Returns the whole note as one sentence. */
     String text();
 
-    /** What those should hear first who ask why the store refuses writes, without a full stop; null for nothing. */
+    /**
+     * Returns the first thing to show when explaining why the store refuses writes, without a full stop; null for
+     * nothing.
+     */
     @Nullable String headline();
 }

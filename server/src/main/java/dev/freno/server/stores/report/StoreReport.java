@@ -26,15 +26,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a node knows of one store at one instant.
+ * A snapshot of everything that a node has recorded about one store.
  *
- * @param hosts for each metric of the store, in their order, what is known of each host, in the order of hosts
- * @param notes what features know of it
- * @param required the stores that it requires, however deep
- * @param unhealthyElsewhere those of these stores that another leader of the share domain finds unhealthy
- * @param failingSinceNanos for each metric the hosts that give no value, and since when, monotonic nanoseconds
- * @param refusal since when it refuses writes, or a store that it requires does
- * @param unwatched which primary feeds servers that the store does not list, as a sentence; null for none
+ * @param hosts the readings of each metric, in the order of the metrics and sorted by host
+ * @param notes the information that features add
+ * @param required the states of the stores that this store requires, directly or indirectly
+ * @param unhealthyElsewhere the stores that another leader of the share domain reports as unhealthy
+ * @param failingSinceNanos for each metric, the failing hosts and the start of each failure, in monotonic nanoseconds
+ * @param refusal since when this store or a required store has refused writes
+ * @param unwatched a warning about primaries with standbys that the store does not list; null for none
  * @param diagnosis the replication situation; null if no metric of the store depends on the roles of its servers
  * @param replicationSources the servers that the hosts replicate from, which the store need not list
  */
@@ -61,7 +61,7 @@ public record StoreReport(
         unhealthyElsewhere = Set.copyOf(unhealthyElsewhere);
     }
 
-    /** Of a store that takes writes, and whose hosts all give values. */
+    /** Creates the report of a store that allows writes and has no failing host. */
     public StoreReport(
             StoreState state,
             List<List<HostReading>> hosts,
@@ -138,7 +138,10 @@ public record StoreReport(
                 replicationSources);
     }
 
-    /** The same, but the values of a dormant store never turn stale: they are old only because no client asks. */
+    /**
+     * Returns this report with a dormant store's last values treated as fresh, since they are old only for lack of
+     * checks.
+     */
     public StoreReport lastKnown(Moment now) {
         if (!dormant) {
             return this;
@@ -149,7 +152,7 @@ public record StoreReport(
             List<HostReading> known = hosts.get(aggregates.size());
             Aggregate latest = Aggregator.aggregate(known, spec.ignore(metric), NEVER_STALE, now.nanos())
                     .aggregate();
-            // Without its trends, which tell how far hosts may be behind by now.
+            // Drop the trends, which would extrapolate the lag from the old readings to now.
             aggregates.add(
                     latest instanceof Aggregate.Collected found
                             ? new Aggregate.Collected(
@@ -171,13 +174,14 @@ public record StoreReport(
                 replicationSources);
     }
 
-    /** What a check would find now, without leadership and rules. */
+    /** Evaluates the store as a check would now, ignoring leadership and rules. */
     public Verdict.Measured verdict(Moment now) {
         return Checker.verdict(state, required, unhealthyElsewhere, now);
     }
 
     /**
-     * What is known of each host for a metric, for people: those whose failure or high value is allowed are ignored.
+     * Returns the hosts' readings of a metric for display. A host whose failure or high value is tolerated is marked
+     * ignored.
      */
     public List<HostReading> hosts(MetricSpec metric, Moment now) {
         List<HostReading> known = hosts.get(state.spec().metrics().indexOf(metric));
@@ -191,7 +195,7 @@ public record StoreReport(
                         .toList();
     }
 
-    /** What is known of a host for a metric; null where it has none. */
+    /** Returns one host's reading of a metric; null if the metric does not have that host. */
     public @Nullable HostReading host(MetricSpec metric, @Nullable InstanceKey host) {
         return hosts.get(state.spec().metrics().indexOf(metric)).stream()
                 .filter(known -> known.host().equals(host))
@@ -199,7 +203,7 @@ public record StoreReport(
                 .orElse(null);
     }
 
-    /** What is wrong with the host that a metric is judged by, if that is known for certain; else null. */
+    /** Returns the diagnosed cause of the problem on the host that decides a finding; null if no cause is certain. */
     public @Nullable Cause cause(Finding finding) {
         return state.spec().metrics().stream()
                 .filter(metric -> metric.name().equals(finding.metric()))
@@ -212,7 +216,7 @@ public record StoreReport(
                 .orElse(null);
     }
 
-    /** Since when a host has given no value for a metric, monotonic nanoseconds; null if it gives one. */
+    /** Returns since when a metric has been failing on a host, in monotonic nanoseconds; null if it is not failing. */
     public @Nullable Long failsSinceNanos(MetricSpec metric, InstanceKey host) {
         int place = state.spec().metrics().indexOf(metric);
         return place < failingSinceNanos.size() ? failingSinceNanos.get(place).get(host) : null;

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at a store as its checks do, and keeps what people want to know of it: since when hosts fail, since when it refuses writes, and tells who
- * listens. Nothing is decided by that. Guarded by the store's lock.
+ * Tracks a store's host failures and refusals for reports and events, and notifies the store's listener. It never
+ * affects checks. Guarded by the store's lock.
  */
 public final class StoreWatch {
     private final StoreConfig config;
@@ -30,12 +30,12 @@ public final class StoreWatch {
     private HostWatch hosts;
     private RefusalWatch refusals;
 
-    /** Whether checks are answered by this store: until then another one of the same name is watched. */
+    /** Whether this store answers checks. During a reload, only the serving store publishes events. */
     private boolean isServed = true;
 
     private @Nullable StoreState seen;
     private boolean wasAwaited;
-    /** When time alone makes a refusal of what was seen. */
+    /** When the last observed state starts to refuse checks merely because its readings have aged. */
     private long turnsAtNanos = Long.MAX_VALUE;
 
     public StoreWatch(StoreConfig config, LiveStore live, StoreListener listener, Events events) {
@@ -46,12 +46,12 @@ public final class StoreWatch {
         this.refusals = new RefusalWatch(events);
     }
 
-    /** Another store answers checks until {@link #succeed}. */
+    /** Suppresses events until this store replaces the one from before the reload. */
     public void awaitTurn() {
         isServed = false;
     }
 
-    /** Goes on where that of the store before has come to, which ends. With the locks of both. */
+    /** Takes over the failure and refusal tracking of the store from before a reload. Requires both stores' locks. */
     public void succeed(StoreWatch before) {
         hosts = before.hosts;
         refusals = before.refusals;
@@ -73,7 +73,7 @@ public final class StoreWatch {
         live.refuses(refusals.refusal());
     }
 
-    /** All that have values; others are forgotten. */
+    /** Passes on the store's new set of hosts, and forgets the failures of removed hosts. */
     public void hostsChanged(Set<InstanceKey> latest) {
         if (isServed) {
             hosts.hostsChanged(
@@ -92,13 +92,13 @@ public final class StoreWatch {
     }
 
     /**
-     * Takes note of what a check finds now; cheap if that is what it found before.
+     * Evaluates the store as a check would, and records the result. Cheap if the state has not changed.
      *
-     * @param leads whether this node does, which publishes when a store begins to refuse writes
+     * @param leads whether this node is the leader, which alone publishes the start of a refusal
      */
     public void observe(boolean leads, Moment now) {
         StoreState state = live.state();
-        // After a time in which hosts were asked rarely, checks wait for new readings, and so does this.
+        // After slow probing, checks wait for new readings, so refusals are not evaluated until then either.
         boolean isAwaited = live.isDormant() || (leads && live.readings().isForAll());
         boolean isKnown = state.equals(seen) && isAwaited == wasAwaited && now.nanos() < turnsAtNanos;
         if (!isServed || (isKnown && now.nanos() < refusals.dueNanos())) {
@@ -117,8 +117,8 @@ public final class StoreWatch {
     }
 
     /**
-     * What a check finds now. While another node leads, or did until a moment ago, hosts are asked rarely. That readings are too old to prove
-     * anything is no refusal then.
+     * Evaluates the store as a check would. Readings that are old only because a follower probes slowly cause no
+     * refusal.
      */
     private Verdict.Measured verdict(Moment now) {
         StoreState state = live.state();
@@ -127,14 +127,14 @@ public final class StoreWatch {
         return Checker.verdict(state, isTooOld ? new Moment(provenNanos, now.epochMillis()) : now);
     }
 
-    /** That a dormant store has an old value says nothing about it. */
+    /** Returns no findings for a dormant store with stale readings, since staleness is expected there. */
     private List<Finding> present(List<Finding> findings) {
         return live.isDormant() && findings.stream().anyMatch(finding -> finding.reason() == Reason.STALE)
                 ? List.of()
                 : findings;
     }
 
-    /** For each metric the hosts that give no value, and since when. */
+    /** Returns, for each metric, the failing hosts and the start of each failure. */
     public List<Map<InstanceKey, Long>> failingSinceNanos() {
         return config.spec().metrics().stream()
                 .map(metric -> hosts.failingSinceNanos(metric.name()))

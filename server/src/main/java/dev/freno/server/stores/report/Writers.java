@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who writes to a store, as its primary counts it by account. For people: nothing is ever decided by it.
+ * The database accounts that write to a store, from the primary's statistics. For display only; it never affects
+ * checks.
  *
- * @param unit what is counted
- * @param over the time that the shares are of: half a minute, and while the store refuses writes all since half a minute before that,
- *     up to five minutes
- * @param all those who have written lately, or else most, the first ones first; a few
- * @param silent the one to name while the store refuses writes: it writes much, and no app of it asks; null for nobody
- * @param unknown why nothing is known, and what would change that; null where something is
+ * @param unit the unit in which writes are counted
+ * @param over the period that the shares cover: half a minute, extended during a refusal to at most five minutes
+ * @param all the few accounts with the most recent writes, or else with the most writes, in descending order
+ * @param silent an account that writes heavily during a refusal although none of its apps sends checks; null for none
+ * @param unknown why there are no statistics, and how to enable them; null if there are statistics
  */
 public record Writers(
         Unit unit,
@@ -28,33 +28,33 @@ public record Writers(
         return new Writers(Unit.BYTES, Duration.ZERO, List.of(), null, why);
     }
 
-    /** What a server counts for each account. */
+    /** The unit in which a server counts each account's writes. */
     public enum Unit {
-        /** Of the log that replicas get. */
+        /** Bytes of binary log or WAL. */
         BYTES,
         ROWS
     }
 
-    /** Whether somebody asks freno who writes by an account. The names are part of the HTTP contract. */
+    /** Whether the apps that use a database account send checks to freno. The names are part of the HTTP contract. */
     public enum Asks {
         YES,
-        /** Not for ten minutes or more, or not since this node began to lead. */
+        /** The account's apps have sent no check for ten minutes or more, or none since this node became the leader. */
         NO,
-        /** The configuration knows that it does not. */
+        /** The configuration declares that the account does not need to send checks. */
         NEED_NOT,
-        /** This node leads for too short a time to tell. */
+        /** This node has not been the leader for long enough to know whether the account's apps send checks. */
         UNKNOWN
     }
 
     /**
-     * An account that writes.
+     * A database account that writes to the store.
      *
-     * @param account its name on the server
-     * @param apps that write by it: those that are configured, or the one of its name
-     * @param share of all that accounts have written lately, 0 to 1
-     * @param perSecond how much it has written lately
-     * @param total how much since this node has been counting
-     * @param silentFor for how long none of the apps has asked, as far as this node knows
+     * @param account the account's name on the server
+     * @param apps the apps that use the account: the configured ones, or else the app with the account's name
+     * @param share the account's share of all recent writes, from 0 to 1
+     * @param perSecond the account's recent write rate
+     * @param total the account's writes since this node started counting
+     * @param silentFor for how long this node has received no check from any of the apps
      */
     public record Writer(
             String account,

@@ -78,13 +78,13 @@ record NodeCore(
         groupToStores.onChange(checker.waiting()::changed);
         RunningStores running = toStop.add(
                 "stores",
-                new RunningStores(new RunningStores.Parts(
+                new RunningStores(new RunningStores.Services(
                         stores,
                         node.dormancy(),
                         inventory,
                         toStop.add("host sources", new HostSources(node.vertx(), moments))::of,
                         groupToStores,
-                        new RunningStore.Parts(
+                        new RunningStore.Services(
                                 threads,
                                 counters.probes(),
                                 counters.hostChecks(),

@@ -49,7 +49,7 @@ public final class JoinableStores implements AutoCloseable {
     private record Joinable(LiveStore live, RunningStore served) {}
 
     JoinableStores(LabCluster lab, String... clusters) {
-        var shared = new RunningStore.Parts(
+        var shared = new RunningStore.Services(
                 threads,
                 ProbeObserver.NONE,
                 new HostCheckMeters(),

@@ -95,7 +95,7 @@ record Connections(World world, RandomGenerator random, Lag lag, Duration deadli
         }
 
         @Override
-        public ServerState look() throws ServerException {
+        public ServerState readReplicationState() throws ServerException {
             return Objects.requireNonNull(answer(() -> {
                 if (isShuttingDown()) {
                     return ServerState.refusing(world.dialect.id(server), FailureKind.QUERY, SHUTDOWN)
@@ -107,7 +107,7 @@ record Connections(World world, RandomGenerator random, Lag lag, Duration deadli
         }
 
         @Override
-        public LatestWrite written() throws ServerException {
+        public LatestWrite readLatestWrite() throws ServerException {
             return Objects.requireNonNull(
                     answer(() -> isShuttingDown() ? LatestWrite.failed(SHUTDOWN) : world.dialect.written(server)));
         }

@@ -120,13 +120,13 @@ final class SimulatedNode implements AutoCloseable {
                     random,
                     new Worker("inventory", moments, new NodeThreads(world.scheduler, false)),
                     new NodeThreads(world.scheduler, true));
-            running = new RunningStores(new RunningStores.Parts(
+            running = new RunningStores(new RunningStores.Services(
                     stores,
                     settings.dormancy(),
                     inventory,
                     source -> discovery,
                     group,
-                    new RunningStore.Parts(
+                    new RunningStore.Services(
                             new Threads(moments),
                             ProbeObserver.NONE,
                             new Uncounted(),

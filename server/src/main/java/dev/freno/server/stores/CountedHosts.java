@@ -48,7 +48,7 @@ final class CountedHosts {
      * The consumers (standbys and replication slots) that each primary has reported, by metric and then by primary,
      * because a store can have several clusters.
      */
-    private final Map<String, Map<InstanceKey, Map<InstanceKey, Follower>>> told = new HashMap<>();
+    private final Map<String, Map<InstanceKey, Map<InstanceKey, Follower>>> consumersByPrimary = new HashMap<>();
 
     /** For each metric, the consumers and external series that have a value, and whether each one is abandoned. */
     private final Map<String, Map<InstanceKey, Boolean>> others = new HashMap<>();
@@ -88,7 +88,7 @@ final class CountedHosts {
     /** Forgets the consumers that the previous primaries reported. The series of external metrics are kept. */
     void primariesChanged() {
         others.keySet().retainAll(config.signals().keySet());
-        told.clear();
+        consumersByPrimary.clear();
     }
 
     /**
@@ -96,11 +96,13 @@ final class CountedHosts {
      * have the same name, the worse reading counts.
      */
     Map<InstanceKey, Follower> followers(MetricSpec metric, InstanceKey primary, Map<InstanceKey, Follower> latest) {
-        Map<InstanceKey, Map<InstanceKey, Follower>> known =
-                told.computeIfAbsent(metric.name(), first -> new HashMap<>());
-        known.put(primary, latest);
+        Map<InstanceKey, Map<InstanceKey, Follower>> byName =
+                consumersByPrimary.computeIfAbsent(metric.name(), first -> new HashMap<>());
+        byName.put(primary, latest);
         Map<InstanceKey, Follower> all = new HashMap<>();
-        known.values().forEach(its -> its.forEach((name, follower) -> all.merge(name, follower, CountedHosts::worse)));
+        byName.values()
+                .forEach(ofPrimary ->
+                        ofPrimary.forEach((name, follower) -> all.merge(name, follower, CountedHosts::worse)));
         return all;
     }
 
@@ -127,23 +129,23 @@ final class CountedHosts {
      * has changed.
      */
     boolean othersChanged(MetricSpec metric, Map<InstanceKey, Follower> latest) {
-        Map<InstanceKey, Boolean> known = new HashMap<>();
-        latest.forEach((name, follower) -> known.put(name, follower.isAbandoned()));
+        Map<InstanceKey, Boolean> byName = new HashMap<>();
+        latest.forEach((name, follower) -> byName.put(name, follower.isAbandoned()));
         Map<InstanceKey, Boolean> before = others.getOrDefault(metric.name(), Map.of());
-        others.put(metric.name(), known);
+        others.put(metric.name(), byName);
         latest.forEach((name, follower) -> {
             boolean isNews = follower.isAbandoned() && !Boolean.TRUE.equals(before.get(name));
             if (isNews && follower.reading() instanceof Value value) {
                 events.publish(new Event.HostAbandoned(config.spec().key(), name, String.valueOf(value.note())));
             }
         });
-        return !known.equals(before);
+        return !byName.equals(before);
     }
 
     /** Returns the listed servers, and the consumers and external series of all metrics. */
     Set<InstanceKey> all() {
         Set<InstanceKey> all = new HashSet<>(listed);
-        others.values().forEach(known -> all.addAll(known.keySet()));
+        others.values().forEach(byName -> all.addAll(byName.keySet()));
         return all;
     }
 
@@ -151,17 +153,17 @@ final class CountedHosts {
      * Returns the hosts of a metric. A metric of the primary is read there even if the store does not list the primary.
      */
     Collection<InstanceKey> of(MetricSpec metric) {
-        Set<InstanceKey> known = others.getOrDefault(metric.name(), Map.of()).keySet();
+        Set<InstanceKey> byName = others.getOrDefault(metric.name(), Map.of()).keySet();
         SignalSettings signal = config.signals().get(metric.name());
         if (signal != null) {
-            return known.isEmpty() ? List.of(signal.server()) : known;
+            return byName.isEmpty() ? List.of(signal.server()) : byName;
         }
         Set<InstanceKey> primaries = roles.get().primaries().keySet();
         if (!metric.ask().isPrimary() || primaries.isEmpty()) {
             return listed;
         }
         Set<InstanceKey> all = new HashSet<>(primaries);
-        all.addAll(known);
+        all.addAll(byName);
         return all;
     }
 
@@ -176,7 +178,7 @@ final class CountedHosts {
     }
 
     HostStatus status(MetricSpec metric, InstanceKey host, Moment now) {
-        if (metric.ask().isPrimary() && isAskedAsPrimary(metric, host)) {
+        if (metric.ask().isPrimary() && isProbedAsPrimary(metric, host)) {
             // This metric exists only on the primary. Skip rules and HTTP checks concern a host's lag, so they do not
             // apply.
             return HostStatus.COUNTED;
@@ -215,13 +217,13 @@ final class CountedHosts {
      * Returns whether a server is probed for a metric of the primary. While no primary is known, any server may turn
      * out to be the one that reports consumers, and a store's only server counts as the primary.
      */
-    private boolean isAskedAsPrimary(MetricSpec metric, InstanceKey host) {
+    private boolean isProbedAsPrimary(MetricSpec metric, InstanceKey host) {
         Roles present = roles.get();
         return present.isPrimary(host)
-                || (present.primaries().isEmpty() && (metric.ask() == Ask.FOLLOWERS || isAlone(host)));
+                || (present.primaries().isEmpty() && (metric.ask() == Ask.FOLLOWERS || isOnlyHost(host)));
     }
 
-    private boolean isAlone(InstanceKey host) {
+    private boolean isOnlyHost(InstanceKey host) {
         return listed.stream().filter(each -> !config.ignores(each)).toList().equals(List.of(host));
     }
 

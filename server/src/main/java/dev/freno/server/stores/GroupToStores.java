@@ -49,8 +49,8 @@ public final class GroupToStores implements GroupListener {
     }
 
     /** Sets the callback that runs after each change of leadership or rules. */
-    public synchronized void onChange(Runnable told) {
-        changed = told;
+    public synchronized void onChange(Runnable callback) {
+        changed = callback;
     }
 
     /**
@@ -66,7 +66,7 @@ public final class GroupToStores implements GroupListener {
     /** Adds stores, and passes the present rules and leadership to them before returning. */
     synchronized void add(Collection<RunningStore> added) {
         stores.addAll(added);
-        tell(added);
+        passRulesTo(added);
         added.forEach(store -> store.leadershipChanged(leading));
     }
 
@@ -95,7 +95,7 @@ public final class GroupToStores implements GroupListener {
         }
         rules = latest;
         if (concernsStores) {
-            tell(stores);
+            passRulesTo(stores);
         }
         changed.run();
     }
@@ -104,7 +104,7 @@ public final class GroupToStores implements GroupListener {
     public synchronized void membersChanged(Set<String> before, Set<String> now) {
         if (leading) {
             events.publish(
-                    new Event.MembersChanged(without(now, before), without(before, now), without(now, Set.of())));
+                    new Event.MembersChanged(subtract(now, before), subtract(before, now), subtract(now, Set.of())));
         }
     }
 
@@ -113,14 +113,14 @@ public final class GroupToStores implements GroupListener {
         events.publish(new Event.MemberAnswers(member, answers));
     }
 
-    private static List<String> without(Set<String> members, Set<String> others) {
+    private static List<String> subtract(Set<String> members, Set<String> others) {
         return members.stream()
                 .filter(member -> !others.contains(member))
                 .sorted()
                 .toList();
     }
 
-    private void tell(Collection<RunningStore> told) {
-        told.forEach(store -> store.rulesChanged(rules));
+    private void passRulesTo(Collection<RunningStore> targets) {
+        targets.forEach(store -> store.rulesChanged(rules));
     }
 }

@@ -15,7 +15,7 @@ record MultiSourceFilter(Servers servers) {
      * Returns the primaries against which a replica's lag is measured. A primary that is down is left out if all listed
      * replicas share another primary, and the two primaries have no transactions in common.
      */
-    Set<InstanceKey> mayLack(Set<InstanceKey> primaries) {
+    Set<InstanceKey> relevantPrimaries(Set<InstanceKey> primaries) {
         if (primaries.size() < 2 || primaries.stream().allMatch(servers::isConnected)) {
             return primaries;
         }
@@ -28,13 +28,13 @@ record MultiSourceFilter(Servers servers) {
         return primaries.stream()
                 .filter(primary -> common.isEmpty()
                         || common.contains(primary)
-                        || !isOff(primary)
+                        || !isDisconnected(primary)
                         || common.stream().anyMatch(other -> mayShareHistory(primary, other)))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Returns whether neither freno nor any replica is connected to the primary. */
-    private boolean isOff(InstanceKey primary) {
+    private boolean isDisconnected(InstanceKey primary) {
         return !servers.isConnected(primary)
                 && servers.asked().values().stream()
                         .map(Server::state)
@@ -45,12 +45,12 @@ record MultiSourceFilter(Servers servers) {
     }
 
     private boolean mayShareHistory(InstanceKey one, InstanceKey other) {
-        Position its = servers.positions().newest(one);
-        Position theirs = servers.positions().newest(other);
+        Position position = servers.positions().newest(one);
+        Position otherPosition = servers.positions().newest(other);
         Map<InstanceKey, String> ids = servers.roles().primaries();
-        return its == null
-                || theirs == null
-                || its.hasAnyOf(ids.getOrDefault(other, ""))
-                || theirs.hasAnyOf(ids.getOrDefault(one, ""));
+        return position == null
+                || otherPosition == null
+                || position.hasAnyOf(ids.getOrDefault(other, ""))
+                || otherPosition.hasAnyOf(ids.getOrDefault(one, ""));
     }
 }

@@ -39,7 +39,8 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
                             ? pace.interval().toNanos() / NANOS
                             : 0;
                     return hosts.get(metric).stream()
-                            .map(host -> isNoReplica(host, metric) ? with(host, null) : readable(host, error, now))
+                            .map(host ->
+                                    isNoReplica(host, metric) ? withReading(host, null) : readable(host, error, now))
                             .toList();
                 })
                 .toList();
@@ -57,27 +58,27 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
     private HostReading readable(HostReading host, double error, Moment now) {
         return switch (host.reading()) {
             case Failure failure -> {
-                String more = more(host.host(), now);
+                String more = adviceFor(host.host(), now);
                 yield more == null
                         ? host
-                        : with(
+                        : withReading(
                                 host,
                                 new Failure(failure.kind(), failure.why().within("", "; " + more), failure.atNanos()));
             }
             case Value lag
             when error > 0 && !lag.mayJump() ->
-                with(host, new Value(Math.max(0, lag.value() - error), lag.atNanos(), false, lag.note()));
+                withReading(host, new Value(Math.max(0, lag.value() - error), lag.atNanos(), false, lag.note()));
             case Value value -> host;
             case null -> host;
         };
     }
 
-    private static HostReading with(HostReading host, @Nullable Reading latest) {
+    private static HostReading withReading(HostReading host, @Nullable Reading latest) {
         return new HostReading(
                 host.host(), host.status(), host.sinceNanos(), latest, host.graceUntilNanos(), host.trend());
     }
 
-    private @Nullable String more(InstanceKey host, Moment now) {
+    private @Nullable String adviceFor(InstanceKey host, Moment now) {
         Server server = servers.asked().get(host);
         // If freno may log in only to the replicas, the metrics of the primary can never be read, so add advice.
         boolean isClosed = server != null
@@ -85,13 +86,13 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
                 && server.failure() != null
                 && server.failure().kind().isRefusal()
                 && !servers.listed().contains(host);
-        String next = nextLogin(host, now);
+        String next = describeNextLogin(host, now);
         return isClosed
                 ? "if it never will, set Watch for the metrics of the primary" + (next == null ? "" : "; " + next)
                 : next;
     }
 
-    private @Nullable String nextLogin(InstanceKey host, Moment now) {
+    private @Nullable String describeNextLogin(InstanceKey host, Moment now) {
         Server server = servers.asked().get(host);
         long waitNanos = server == null || server.failure() == null ? 0 : server.loop.nextLoginNanos() - now.nanos();
         return waitNanos < SOON_NANOS

@@ -54,7 +54,7 @@ public final class RunningStores implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningStores.class);
     private static final long TICK_MILLIS = 20;
 
-    private final Parts parts;
+    private final Services parts;
     /** The stores that answer checks. Reports read this map without the lock. */
     private final Map<StoreKey, Running> serving = new ConcurrentHashMap<>();
 
@@ -72,13 +72,13 @@ public final class RunningStores implements AutoCloseable {
      * @param thread runs the timers of the stores
      * @param changed called after the set of served stores has changed
      */
-    public record Parts(
+    public record Services(
             Stores stores,
             Dormancy dormancy,
             Inventory inventory,
             Function<SourceSettings, HostSource> sources,
             GroupToStores group,
-            RunningStore.Parts shared,
+            RunningStore.Services shared,
             ScheduledExecutorService thread,
             Runnable changed) {}
 
@@ -102,7 +102,7 @@ public final class RunningStores implements AutoCloseable {
         }
     }
 
-    public RunningStores(Parts parts) {
+    public RunningStores(Services parts) {
         this.parts = parts;
         this.thread = parts.thread();
     }
@@ -158,13 +158,13 @@ public final class RunningStores implements AutoCloseable {
                         .config()
                         .equals(configured.get(next.store().key())),
                 gone);
-        remove(serving, this::isOver, gone);
+        remove(serving, this::isObsolete, gone);
         serving.values().forEach(running -> running.store().tryAgain());
         coming.values().forEach(running -> running.store().tryAgain());
         Map<StoreKey, Running> begun = begin(made, gone);
         coming.putAll(begun);
         publish();
-        end(gone);
+        stopStores(gone);
         for (Running next : begun.values()) {
             var _ = next.read().thenRun(this::takeOverSoon);
         }
@@ -174,16 +174,16 @@ public final class RunningStores implements AutoCloseable {
 
     private static Event.ConfigurationReloaded changes(
             Map<StoreKey, StoreConfig> before, Map<StoreKey, StoreConfig> after) {
-        List<StoreKey> added = without(after, before);
+        List<StoreKey> added = subtract(after, before);
         List<StoreKey> changed = after.keySet().stream()
                 .filter(store -> before.containsKey(store) && !Objects.equals(after.get(store), before.get(store)))
                 .sorted()
                 .toList();
         return new Event.ConfigurationReloaded(
-                added, changed, without(before, after), after.size() - added.size() - changed.size());
+                added, changed, subtract(before, after), after.size() - added.size() - changed.size());
     }
 
-    private static List<StoreKey> without(Map<StoreKey, StoreConfig> stores, Map<StoreKey, StoreConfig> others) {
+    private static List<StoreKey> subtract(Map<StoreKey, StoreConfig> stores, Map<StoreKey, StoreConfig> others) {
         return stores.keySet().stream()
                 .filter(store -> !others.containsKey(store))
                 .sorted()
@@ -232,7 +232,7 @@ public final class RunningStores implements AutoCloseable {
         Map<RunningStore, Running> replaced = new HashMap<>();
         for (RunningStore store : made) {
             Running same = serving.get(store.key());
-            Running before = same == null ? renamed(store.config(), gone, replaced.values()) : same;
+            Running before = same == null ? findRenamedStore(store.config(), gone, replaced.values()) : same;
             if (before != null) {
                 replaced.put(store, before);
                 store.begin(before.store());
@@ -243,7 +243,7 @@ public final class RunningStores implements AutoCloseable {
         for (RunningStore store : made) {
             Running before = replaced.get(store);
             Duration limit = before == null ? READ_LIMIT : readLimit(store.config());
-            begun.put(store.key(), new Running(store, watch(store, before), store.read(limit), before));
+            begun.put(store.key(), new Running(store, startHostDiscovery(store, before), store.read(limit), before));
         }
         return begun;
     }
@@ -268,7 +268,7 @@ public final class RunningStores implements AutoCloseable {
      *
      * @param taken the old stores that already have a successor
      */
-    private @Nullable Running renamed(StoreConfig store, List<Running> gone, Collection<Running> taken) {
+    private @Nullable Running findRenamedStore(StoreConfig store, List<Running> gone, Collection<Running> taken) {
         return Stream.concat(gone.stream(), serving.values().stream())
                 .filter(old -> !configured.containsKey(old.key())
                         && old.key().type().equals(store.spec().key().type())
@@ -279,7 +279,7 @@ public final class RunningStores implements AutoCloseable {
                 .orElse(null);
     }
 
-    private StoreInventory watch(RunningStore store, @Nullable Running before) {
+    private StoreInventory startHostDiscovery(RunningStore store, @Nullable Running before) {
         SourceSettings source = store.config().source();
         if (before != null && before.store().config().source().equals(source)) {
             parts.inventory().share(before.hosts(), store.key(), store, store::hostsChanged);
@@ -317,10 +317,10 @@ public final class RunningStores implements AutoCloseable {
                 }
             }
             publish();
-            if (remove(serving, this::isOver, gone)) {
+            if (remove(serving, this::isObsolete, gone)) {
                 publish();
             }
-            end(gone);
+            stopStores(gone);
         }
     }
 
@@ -341,7 +341,7 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /** Returns whether a store has left the configuration, and is no longer needed as a required or fallback store. */
-    private boolean isOver(Running old) {
+    private boolean isObsolete(Running old) {
         if (configured.containsKey(old.key())) {
             return false;
         }
@@ -373,7 +373,7 @@ public final class RunningStores implements AutoCloseable {
         parts.changed().run();
     }
 
-    private void end(Collection<Running> gone) {
+    private void stopStores(Collection<Running> gone) {
         parts.group().remove(gone.stream().map(Running::store).toList());
         gone.forEach(running -> parts.inventory().forget(running.hosts(), running.store()));
         gone.forEach(running -> running.store().stop());
@@ -412,6 +412,6 @@ public final class RunningStores implements AutoCloseable {
         List<Running> all = new ArrayList<>(serving.values());
         all.addAll(coming.values());
         coming.clear();
-        end(all);
+        stopStores(all);
     }
 }

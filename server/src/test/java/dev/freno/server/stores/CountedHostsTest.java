@@ -101,7 +101,7 @@ class CountedHostsTest {
             live = new LiveStore(spec);
             checks = new HostChecks(
                     config,
-                    new HostChecks.Parts(
+                    new HostChecks.Services(
                             (host, port, target, deadline) ->
                                     Future.succeededFuture(httpAnswers.get(new InstanceKey(host, 3306))),
                             new RecordingObserver(),

@@ -35,7 +35,7 @@ class HostChecksTest {
     private HostChecks checks(StoreConfig.@org.jspecify.annotations.Nullable HttpCheck settings) {
         return new HostChecks(
                 CheckedStores.of(settings),
-                new HostChecks.Parts(
+                new HostChecks.Services(
                         (host, port, target, deadline) -> {
                             assertThat(port + target).isEqualTo("80/up");
                             ProbeRequest question = new ProbeRequest(host, Promise.promise());
@@ -200,7 +200,7 @@ class HostChecksTest {
         questions.getLast().answer().complete(200);
         String out = questions.getFirst().host();
         HostChecks next = checks(new StoreConfig.HttpCheck(80, "up"));
-        next.succeed(checks);
+        next.inheritFrom(checks);
         InstanceKey three = new InstanceKey("db3", 3306);
         next.hostsChanged(List.of(ONE, TWO, three));
         for (InstanceKey host : List.of(ONE, TWO)) {
@@ -215,7 +215,7 @@ class HostChecksTest {
         HostChecks none = checks(null);
         none.hostsChanged(List.of(ONE));
         HostChecks first = checks(new StoreConfig.HttpCheck(80, "up"));
-        first.succeed(none);
+        first.inheritFrom(none);
         first.hostsChanged(List.of(ONE));
         assertThat(first.result(ONE)).as("it counted without a check").isEqualTo(HostCheckResult.PASSED);
     }

@@ -73,13 +73,13 @@ class RunningStoresTest {
     private final GroupToStores group = new GroupToStores(events::add, MOMENTS);
     private final Stores stores = new Stores(Set.of("mysql"), List.of());
     private final Checker checker = new Checker(stores, new ScriptedGroup(), MOMENTS, () -> 0);
-    private final RunningStores running = new RunningStores(new RunningStores.Parts(
+    private final RunningStores running = new RunningStores(new RunningStores.Services(
             stores,
             Dormancy.DEFAULT,
             inventory,
             sources::of,
             group,
-            new RunningStore.Parts(
+            new RunningStore.Services(
                     threads,
                     ProbeObserver.NONE,
                     new RecordingObserver(),

@@ -140,7 +140,7 @@ class ScriptedServer {
             }
 
             @Override
-            public ServerState look() throws ServerException {
+            public ServerState readReplicationState() throws ServerException {
                 answers("look");
                 if (answersWithErrors) {
                     return ServerState.refusing(id, FailureKind.QUERY, SHUTDOWN).on(machine);
@@ -166,7 +166,7 @@ class ScriptedServer {
             }
 
             @Override
-            public LatestWrite written() throws ServerException {
+            public LatestWrite readLatestWrite() throws ServerException {
                 answers("written");
                 LatestWrite answer = answersWithErrors
                         ? LatestWrite.failed(SHUTDOWN)

@@ -193,7 +193,7 @@ final class SteppedStore implements AutoCloseable {
         this.store = new RunningStore(
                 config,
                 live,
-                new RunningStore.Parts(
+                new RunningStore.Services(
                         threads,
                         ProbeObserver.NONE,
                         new RecordingObserver(),

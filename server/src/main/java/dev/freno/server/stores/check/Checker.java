@@ -185,20 +185,20 @@ public final class Checker {
         Evidence evidence = evidence(request, store, store == null ? null : store.state(), Map.of(), now);
         Verdict verdict = Decision.decide(request, evidence, draw);
         if (store != null) {
-            mark(store, request, verdict, now);
+            blockLowPriority(store, request, verdict, now);
         }
         return verdict;
     }
 
     /** Blocks low-priority checks on each store that itself refused this check, including required stores. */
-    private void mark(LiveStore store, CheckRequest request, Verdict verdict, Moment now) {
+    private void blockLowPriority(LiveStore store, CheckRequest request, Verdict verdict, Moment now) {
         if (Decision.marksLowPriority(request, verdict)) {
             store.markLowPriority(now.nanos());
         }
         for (Verdict.Dependency other : verdict.dependencies()) {
             LiveStore required = stores.find(other.store());
             if (required != null) {
-                mark(required, request, other.verdict(), now);
+                blockLowPriority(required, request, other.verdict(), now);
             }
         }
     }
@@ -258,7 +258,14 @@ public final class Checker {
     public boolean isFine(CheckRequest check, LiveStore store, Moment now) {
         boolean isHealthyElsewhere = stores.isHealthyElsewhere(store.key(), now.nanos());
         Evidence evidence = new Evidence(
-                true, true, store.state(), false, isHealthyElsewhere, Rules.NONE, now, others(store, Map.of(), now));
+                true,
+                true,
+                store.state(),
+                false,
+                isHealthyElsewhere,
+                Rules.NONE,
+                now,
+                requiredEvidence(store, Map.of(), now));
         return Decision.decide(check, evidence, LET_THROUGH).allows();
     }
 
@@ -304,10 +311,10 @@ public final class Checker {
                 store == null || stores.isHealthyElsewhere(store.key(), now.nanos()),
                 group.rules(),
                 now,
-                store == null ? Map.of() : others(store, required, now));
+                store == null ? Map.of() : requiredEvidence(store, required, now));
     }
 
-    private Map<StoreKey, Evidence.RequiredStore> others(
+    private Map<StoreKey, Evidence.RequiredStore> requiredEvidence(
             LiveStore store, Map<StoreKey, StoreState> states, Moment now) {
         Map<StoreKey, LiveStore> required = stores.required(store);
         Map<StoreKey, Evidence.RequiredStore> others = required.isEmpty() ? Map.of() : new HashMap<>();

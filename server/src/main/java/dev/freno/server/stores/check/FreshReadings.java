@@ -101,7 +101,7 @@ public final class FreshReadings implements Schedule.Demand {
             return nowNanos - sinceNanos < LIMIT.toNanos();
         }
 
-        boolean counts(long nowNanos) {
+        boolean isInEffect(long nowNanos) {
             return nowNanos - atNanos < KEPT.toNanos();
         }
 
@@ -130,8 +130,8 @@ public final class FreshReadings implements Schedule.Demand {
     /**
      * Sets the callback that triggers a probe of all hosts. It runs on the check's thread. Call before the first check.
      */
-    public void onAlarm(Runnable told) {
-        alarm = told;
+    public void onAlarm(Runnable callback) {
+        alarm = callback;
     }
 
     /** Returns whether {@link #needsNewReadings} must be called for a check at all. Cheap and thread-safe. */
@@ -149,11 +149,11 @@ public final class FreshReadings implements Schedule.Demand {
             askedNanos = nowNanos;
         }
         if (threshold != null) {
-            note(threshold, nowNanos);
+            recordThreshold(threshold, nowNanos);
         }
         Renewal last = latest.get();
         if (last != null && last.isDormant()) {
-            if (begin(last, Waits.ALL, wakeLimit, nowNanos)) {
+            if (beginRenewal(last, Waits.ALL, wakeLimit, nowNanos)) {
                 alarm.run();
             }
             return true;
@@ -181,23 +181,23 @@ public final class FreshReadings implements Schedule.Demand {
         if (last != null && nowNanos - last.sinceNanos() < LIMIT.toNanos()) {
             return last.isUnderWay();
         }
-        if (begin(last, Waits.THOSE_WITH_A_THRESHOLD, LIMIT, nowNanos)) {
+        if (beginRenewal(last, Waits.THOSE_WITH_A_THRESHOLD, LIMIT, nowNanos)) {
             alarm.run();
         }
         return true;
     }
 
-    private void note(double threshold, long nowNanos) {
-        AskedThreshold known = lowest;
-        if (!known.counts(nowNanos) || threshold < known.threshold()) {
+    private void recordThreshold(double threshold, long nowNanos) {
+        AskedThreshold current = lowest;
+        if (!current.isInEffect(nowNanos) || threshold < current.threshold()) {
             lowest = new AskedThreshold(threshold, nowNanos, nowNanos);
-        } else if (threshold == known.threshold() && known.isOld(nowNanos)) {
-            lowest = new AskedThreshold(threshold, known.sinceNanos(), nowNanos);
+        } else if (threshold == current.threshold() && current.isOld(nowNanos)) {
+            lowest = new AskedThreshold(threshold, current.sinceNanos(), nowNanos);
         }
     }
 
     /** Starts a round of probes, and returns false if another thread started one first. */
-    private boolean begin(@Nullable Renewal last, Waits who, Duration limit, long nowNanos) {
+    private boolean beginRenewal(@Nullable Renewal last, Waits who, Duration limit, long nowNanos) {
         Renewal begun = new Renewal(who, nowNanos, limit);
         if (!latest.compareAndSet(last, begun)) {
             return false;
@@ -245,7 +245,7 @@ public final class FreshReadings implements Schedule.Demand {
         while (!begun) {
             Renewal last = latest.get();
             boolean wasDormant = last != null && last.isDormant();
-            begun = begin(last, wasDormant ? Waits.ALL : Waits.THOSE_WITHOUT_PROOF, wakeLimit, nowNanos);
+            begun = beginRenewal(last, wasDormant ? Waits.ALL : Waits.THOSE_WITHOUT_PROOF, wakeLimit, nowNanos);
         }
     }
 
@@ -318,7 +318,7 @@ public final class FreshReadings implements Schedule.Demand {
 
     @Override
     public double lowestThreshold(long nowNanos) {
-        AskedThreshold known = lowest;
-        return known.counts(nowNanos) ? known.threshold() : Double.POSITIVE_INFINITY;
+        AskedThreshold current = lowest;
+        return current.isInEffect(nowNanos) ? current.threshold() : Double.POSITIVE_INFINITY;
     }
 }

@@ -126,12 +126,12 @@ public final class LiveStore {
     /**
      * Inherits the refusal, recovery and grace periods of the store from before a reload. Requires both stores' locks.
      */
-    public void succeed(LiveStore before) {
+    public void inheritFrom(LiveStore before) {
         lowPriorityUntilNanos = before.lowPriorityUntilNanos;
         refusal = before.refusal;
-        metrics.forEach(metric -> metric.succeed(before.metrics));
+        metrics.forEach(metric -> metric.inheritFrom(before.metrics));
         if (recovery != null) {
-            recovery.succeed(before.recovery);
+            recovery.inheritFrom(before.recovery);
         }
         publish();
     }
@@ -180,9 +180,9 @@ public final class LiveStore {
     }
 
     /** Records the slow probe interval of a follower or a dormant store, which makes measured lags look longer. */
-    public void askedEvery(Duration interval) {
+    public void setSlowProbeInterval(Duration interval) {
         if (recovery != null) {
-            recovery.askedEvery(interval);
+            recovery.setSlowProbeInterval(interval);
         }
     }
 

@@ -102,7 +102,7 @@ final class MetricState {
         inventoryKnown = true;
         boolean areFirst = hosts.isEmpty();
         Set<InstanceKey> kept = Set.copyOf(latest);
-        hosts.values().removeIf(known -> leaves(known, kept, nowNanos));
+        hosts.values().removeIf(existing -> leaves(existing, kept, nowNanos));
         hasBegun &= !hosts.isEmpty();
         for (InstanceKey host : latest) {
             hosts.computeIfAbsent(
@@ -113,10 +113,10 @@ final class MetricState {
         aggregate(nowNanos);
     }
 
-    private boolean leaves(HostReading known, Set<InstanceKey> kept, long nowNanos) {
-        boolean leaves = !kept.contains(known.host());
+    private boolean leaves(HostReading existing, Set<InstanceKey> kept, long nowNanos) {
+        boolean leaves = !kept.contains(existing.host());
         if (leaves) {
-            grace.leave(known, nowNanos);
+            grace.leave(existing, nowNanos);
         }
         return leaves;
     }
@@ -176,8 +176,8 @@ final class MetricState {
     }
 
     boolean hasValue(InstanceKey host) {
-        HostReading known = hosts.get(host);
-        return known != null && known.reading() instanceof Reading.Value;
+        HostReading existing = hosts.get(host);
+        return existing != null && existing.reading() instanceof Reading.Value;
     }
 
     /**
@@ -234,30 +234,32 @@ final class MetricState {
      *
      * @param before all metrics of the store before the reload
      */
-    void succeed(List<MetricState> before) {
+    void inheritFrom(List<MetricState> before) {
         List<MetricState> same = before.stream()
                 .filter(other -> other.metric.name().equals(metric.name()))
                 .toList();
-        (same.isEmpty() ? before : same).forEach(other -> grace.succeed(other.grace));
+        (same.isEmpty() ? before : same).forEach(other -> grace.inheritFrom(other.grace));
         boolean hadHosts = before.stream().anyMatch(other -> !other.hosts.isEmpty());
         hosts.replaceAll((host, reading) -> {
-            HostReading known = known(host, before);
+            HostReading existing = findEarlierReading(host, before);
             boolean isWithin = reading.reading() instanceof Reading.Value value && value.value() <= metric.threshold();
-            return isWithin ? reading : known == null ? grace.join(reading, hadHosts) : grace.resume(reading, known);
+            return isWithin
+                    ? reading
+                    : existing == null ? grace.join(reading, hadHosts) : grace.resume(reading, existing);
         });
         aggregate(lookedNanos);
     }
 
     /** Finds a host's reading for the metric with this name, or else its reading with the longest grace period. */
-    private @Nullable HostReading known(InstanceKey host, List<MetricState> metrics) {
+    private @Nullable HostReading findEarlierReading(InstanceKey host, List<MetricState> metrics) {
         HostReading longest = null;
         for (MetricState other : metrics) {
-            HostReading known = other.hosts.get(host);
-            if (known != null && other.metric.name().equals(metric.name())) {
-                return known;
+            HostReading existing = other.hosts.get(host);
+            if (existing != null && other.metric.name().equals(metric.name())) {
+                return existing;
             }
-            if (known != null && (longest == null || known.graceUntilNanos() > longest.graceUntilNanos())) {
-                longest = known;
+            if (existing != null && (longest == null || existing.graceUntilNanos() > longest.graceUntilNanos())) {
+                longest = existing;
             }
         }
         return longest;
@@ -330,7 +332,7 @@ final class MetricState {
         }
 
         /** Inherits the departed hosts from before a reload, and whether the metric has ever been healthy. */
-        void succeed(JoinGrace before) {
+        void inheritFrom(JoinGrace before) {
             wasHealthy |= before.wasHealthy;
             before.left.forEach(left::putIfAbsent);
         }

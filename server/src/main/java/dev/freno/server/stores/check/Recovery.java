@@ -35,7 +35,7 @@ final class Recovery {
     }
 
     /** Records the slow probe interval of a follower or a dormant store. */
-    void askedEvery(Duration interval) {
+    void setSlowProbeInterval(Duration interval) {
         rareSeconds = interval.toNanos() / NANOS;
     }
 
@@ -97,7 +97,7 @@ final class Recovery {
      * Inherits the recovery state from before a reload. Overloads that this instance saw before it was served are
      * forgotten. The old healthy period counts only if the old recovery threshold was at least as strict.
      */
-    void succeed(@Nullable Recovery before) {
+    void inheritFrom(@Nullable Recovery before) {
         holds = false;
         if (before != null) {
             everRead |= before.everRead;

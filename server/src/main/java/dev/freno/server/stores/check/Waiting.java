@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Waiting {
     private final Map<Place, Integer> places = new ConcurrentHashMap<>();
-    private volatile Runnable told = () -> {};
+    private volatile Runnable changeListener = () -> {};
 
     private record Place(StoreKey store, String app) {}
 
@@ -45,10 +45,10 @@ public final class Waiting {
 
     /** Has all waiting checks decided again soon, because rules or leadership have changed. */
     public void changed() {
-        told.run();
+        changeListener.run();
     }
 
     void onChange(Runnable listener) {
-        told = listener;
+        changeListener = listener;
     }
 }

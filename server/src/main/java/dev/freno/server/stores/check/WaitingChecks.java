@@ -98,7 +98,7 @@ public final class WaitingChecks implements AutoCloseable {
         this.thread = thread;
         checker.waiting()
                 .onChange(
-                        () -> thread.execute(() -> List.copyOf(queues.values()).forEach(Queue::hasten)));
+                        () -> thread.execute(() -> List.copyOf(queues.values()).forEach(Queue::scheduleStepSoon)));
     }
 
     private static ScheduledExecutorService ownThread() {
@@ -223,7 +223,7 @@ public final class WaitingChecks implements AutoCloseable {
         /** The store and its required stores. A new reading of any of them may release a waiting check. */
         private List<LiveStore> watched = List.of();
 
-        private final Runnable watcher = this::newState;
+        private final Runnable watcher = this::onNewState;
 
         /**
          * The internal check that a new reading must pass to wake this queue; null if no reading could release a check.
@@ -235,7 +235,7 @@ public final class WaitingChecks implements AutoCloseable {
                     .add(waiter);
             waiters++;
             if (turns.add(waiter.request)) {
-                hasten();
+                scheduleStepSoon();
             }
         }
 
@@ -254,7 +254,7 @@ public final class WaitingChecks implements AutoCloseable {
         }
 
         /** Schedules the next step as soon as possible, because a waiting check may be allowed now. */
-        void hasten() {
+        void scheduleStepSoon() {
             if (!soon && waiters > 0) {
                 soon = true;
                 stepAfter(Math.max(
@@ -339,7 +339,7 @@ public final class WaitingChecks implements AutoCloseable {
                 StoreKey store = watched.getFirst().key();
                 awaited = Checker.internalCheck(store, threshold);
                 // A good reading may have arrived since the last decision.
-                newState();
+                onNewState();
             }
         }
 
@@ -355,12 +355,12 @@ public final class WaitingChecks implements AutoCloseable {
          * Wakes the queue if a store's new state would allow a waiting check. Runs on the probe thread, to avoid
          * needless wake-ups.
          */
-        private void newState() {
+        private void onNewState() {
             CheckRequest asked = awaited;
             LiveStore store = asked == null ? null : checker.store(asked);
             if (asked != null && store != null && checker.isFine(asked, store, checker.now())) {
                 awaited = null;
-                thread.execute(this::hasten);
+                thread.execute(this::scheduleStepSoon);
             }
         }
     }

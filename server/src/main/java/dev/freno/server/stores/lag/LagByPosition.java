@@ -37,9 +37,9 @@ public final class LagByPosition {
     private final Map<InstanceKey, PositionClock> clocks = new HashMap<>();
     private final Map<InstanceKey, Backlog> backlogs = new HashMap<>();
     /** The state of the binlog reset detection for each pair of replica and primary. */
-    private final Map<List<InstanceKey>, BinlogResetCheck> standstills = new HashMap<>();
+    private final Map<List<InstanceKey>, BinlogResetCheck> resetChecks = new HashMap<>();
     /** For each pair of replica and primary, since when the replica has appeared to be ahead of the primary. */
-    private final Map<List<InstanceKey>, AheadOfSource> leads = new HashMap<>();
+    private final Map<List<InstanceKey>, AheadOfSource> aheadOfSource = new HashMap<>();
 
     /**
      * A position of a replica that may contain transactions which its primary had not reported yet. That is normal for
@@ -135,15 +135,15 @@ public final class LagByPosition {
     }
 
     /** Inherits the state of the binlog reset detection from before a reload, so that a reset stays detected. */
-    public void succeed(LagByPosition before) {
-        standstills.putAll(before.standstills);
+    public void inheritFrom(LagByPosition before) {
+        resetChecks.putAll(before.resetChecks);
     }
 
     public void forget(InstanceKey server) {
         clocks.remove(server);
         backlogs.remove(server);
-        standstills.keySet().removeIf(pair -> pair.contains(server));
-        leads.keySet().removeIf(pair -> pair.contains(server));
+        resetChecks.keySet().removeIf(pair -> pair.contains(server));
+        aheadOfSource.keySet().removeIf(pair -> pair.contains(server));
     }
 
     public void forgetPrimaries(Predicate<InstanceKey> which) {
@@ -163,7 +163,7 @@ public final class LagByPosition {
                 return unasked.apply(primary);
             }
             Position applied = replica.state().applied();
-            if (applied != null && isOfAnotherHistory(replica, primary, applied, clock, present.nowNanos())) {
+            if (applied != null && detectsBinlogReset(replica, primary, applied, clock, present.nowNanos())) {
                 return replica.failure(
                         FailureKind.REPLICATION_BROKEN,
                         "its primary " + primary + " counts anew, and the server does not get what it writes:"
@@ -184,7 +184,7 @@ public final class LagByPosition {
                         FailureKind.PRIMARY_UNKNOWN,
                         "its position cannot be compared with that of its primary " + primary);
             }
-            if (isNumberedLikeAnother(primary, clock, replica.primaries())) {
+            if (sharesDomainWithAnotherPrimary(primary, clock, replica.primaries())) {
                 return replica.failure(FailureKind.PRIMARY_UNKNOWN, "its primaries number their transactions alike");
             }
             if (isAwaited(primary, present.lastProbeAllNanos())
@@ -193,11 +193,11 @@ public final class LagByPosition {
                 return null;
             }
             Failure silence = present.nowNanos() - clock.newestNanos() > SILENCE_NANOS + present.sampleNanos()
-                    ? silence(primary, replica, unasked)
+                    ? silentPrimaryFailure(primary, replica, unasked)
                     : null;
             Reading lag = replica.isToCome()
-                    ? toCome(primary, clock, applied, replica, silence)
-                    : behind(clock, applied, replica, present, silence);
+                    ? estimateReplayTime(primary, clock, applied, replica, silence)
+                    : computeLag(clock, applied, replica, present, silence);
             if (!(lag instanceof Value value)) {
                 return lag;
             }
@@ -206,14 +206,14 @@ public final class LagByPosition {
         return worst;
     }
 
-    private boolean isOfAnotherHistory(
+    private boolean detectsBinlogReset(
             Replica replica, InstanceKey primary, Position applied, PositionClock clock, long nowNanos) {
         Roles roles = replica.roles();
         // With one primary, use its whole position: Group Replication writes under the group's UUID, not the server's.
         Position written = Set.copyOf(roles.primaries().values()).size() == 1
                 ? clock.newest()
                 : clock.newest().writtenBy(roles.primaries().getOrDefault(primary, ""));
-        return standstills
+        return resetChecks
                 .compute(
                         List.of(replica.server(), primary),
                         (pair, before) -> BinlogResetCheck.after(before, applied, written, nowNanos))
@@ -225,20 +225,21 @@ public final class LagByPosition {
             Replica replica, InstanceKey primary, Position applied, PositionClock clock, long nowNanos) {
         String id = replica.roles().primaries().getOrDefault(primary, "");
         List<InstanceKey> pair = List.of(replica.server(), primary);
-        AheadOfSource before = leads.get(pair);
+        AheadOfSource before = aheadOfSource.get(pair);
         // The earlier position counts only while the replica is still ahead: its GTIDs may have been reset, too.
         if (!applied.isAheadOf(clock.newest(), id)) {
-            leads.put(pair, new AheadOfSource(applied, nowNanos, true));
+            aheadOfSource.put(pair, new AheadOfSource(applied, nowNanos, true));
             return 0;
         }
         AheadOfSource ahead = before != null && before.applied.isAheadOf(clock.newest(), id)
                 ? before
                 : new AheadOfSource(applied, nowNanos, before != null);
-        leads.put(pair, ahead);
+        aheadOfSource.put(pair, ahead);
         return Math.max(ahead.wasEverCovered ? 0 : 1, clock.newestNanos() - ahead.sinceNanos);
     }
 
-    private boolean isNumberedLikeAnother(InstanceKey primary, PositionClock clock, Set<InstanceKey> primaries) {
+    private boolean sharesDomainWithAnotherPrimary(
+            InstanceKey primary, PositionClock clock, Set<InstanceKey> primaries) {
         return primaries.size() > 1
                 && primaries.stream()
                         .filter(other -> !other.equals(primary))
@@ -247,18 +248,18 @@ public final class LagByPosition {
     }
 
     /** Returns the failure for a primary that has reported positions before, but not recently. */
-    private static Failure silence(
+    private static Failure silentPrimaryFailure(
             InstanceKey primary, Replica replica, Function<InstanceKey, @Nullable Failure> unasked) {
-        Failure known = unasked.apply(primary);
-        return known == null
+        Failure reported = unasked.apply(primary);
+        return reported == null
                 ? replica.failure(
                         FailureKind.TIMEOUT,
                         "its primary " + primary + " does not answer"
                                 + (replica.primaries().size() > 1 ? ", which is one of several" : ""))
-                : known;
+                : reported;
     }
 
-    private Reading toCome(
+    private Reading estimateReplayTime(
             InstanceKey primary, PositionClock clock, Position applied, Replica replica, @Nullable Failure silence) {
         if (silence != null) {
             return silence;
@@ -281,7 +282,7 @@ public final class LagByPosition {
                 note == null && seconds > 0 ? Note.of("it has " + EventText.amount(bytes, "B") + " to replay") : note);
     }
 
-    private static @Nullable Value behind(
+    private static @Nullable Value computeLag(
             PositionClock clock, Position applied, Replica replica, Present present, @Nullable Failure silence) {
         long nowNanos = present.nowNanos();
         OptionalLong completeUntil = clock.completeUntilNanos(applied);

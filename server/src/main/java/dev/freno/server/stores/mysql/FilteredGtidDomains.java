@@ -28,14 +28,14 @@ final class FilteredGtidDomains {
      *
      * @param filtered the domains that the replica filters out on this channel
      */
-    record Channel(Source source, Domains filtered) {}
+    record Channel(Source source, GtidDomains filtered) {}
 
     /**
      * The last probe result of a replica that may be a relay for others.
      *
      * @param logged the position of its binary log, which is what its own replicas receive
      */
-    private record Server(Domains unsent, MariaDbPosition logged, long atNanos) {}
+    private record Server(GtidDomains unsent, MariaDbPosition logged, long atNanos) {}
 
     /**
      * Records a replica's channels and positions, and returns the domains that the replica never receives.
@@ -43,14 +43,14 @@ final class FilteredGtidDomains {
      * @param id the replica's {@code server_id}
      * @param logged the position of the replica's binary log
      */
-    synchronized Domains of(
+    synchronized GtidDomains of(
             InstanceKey replica,
             String id,
             List<Channel> channels,
             MariaDbPosition applied,
             MariaDbPosition logged,
             long nowNanos) {
-        Domains unsent = channels.isEmpty() ? Domains.NONE : Domains.NONE.rest();
+        GtidDomains unsent = channels.isEmpty() ? GtidDomains.NONE : GtidDomains.NONE.rest();
         for (Channel channel : channels) {
             unsent = unsent.and(channel.filtered.or(notPassedOn(channel.source, applied, nowNanos)));
         }
@@ -66,7 +66,7 @@ final class FilteredGtidDomains {
         servers.getOrDefault(id, new HashMap<>()).remove(server);
     }
 
-    private Domains notPassedOn(Source source, MariaDbPosition applied, long nowNanos) {
+    private GtidDomains notPassedOn(Source source, MariaDbPosition applied, long nowNanos) {
         Map<InstanceKey, Server> namesakes = servers.getOrDefault(source.id(), Map.of());
         Server atItsAddress = namesakes.get(source.address());
         if (atItsAddress != null) {
@@ -75,17 +75,17 @@ final class FilteredGtidDomains {
         // freno probes the source at another address. If several servers share its server_id, use the intersection.
         return namesakes.values().stream()
                 .map(server -> notPassedOn(server, applied, nowNanos))
-                .reduce(Domains::and)
-                .orElse(Domains.NONE);
+                .reduce(GtidDomains::and)
+                .orElse(GtidDomains.NONE);
     }
 
     /**
      * Returns the domains that a relay filters out, except those in which its binary log still has older transactions
      * that the replica lacks.
      */
-    private static Domains notPassedOn(Server server, MariaDbPosition applied, long nowNanos) {
+    private static GtidDomains notPassedOn(Server server, MariaDbPosition applied, long nowNanos) {
         return nowNanos - server.atNanos > OLD_NANOS
-                ? Domains.NONE
-                : server.unsent.and(new Domains(applied.domainsBehind(server.logged), true));
+                ? GtidDomains.NONE
+                : server.unsent.and(new GtidDomains(applied.domainsBehind(server.logged), true));
     }
 }

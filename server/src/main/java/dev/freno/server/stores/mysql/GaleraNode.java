@@ -29,7 +29,7 @@ final class GaleraNode {
      * Turns off {@code wsrep_sync_wait} for the session. Otherwise a lagging node would block the probe until it caught
      * up.
      */
-    static void answerAtOnce(MySqlConnection connection) throws SQLException {
+    static void disableSyncWait(MySqlConnection connection) throws SQLException {
         try {
             connection.query("set session wsrep_sync_wait = 0");
         } catch (SQLException refused) {
@@ -83,7 +83,7 @@ final class GaleraNode {
      */
     static ServerState state(MySqlConnection connection, ServerState replica) throws SQLException {
         ServerState node = state(connection, replica.id());
-        if (!(node.applied() instanceof WriteSets inside)) {
+        if (!(node.applied() instanceof GaleraPosition inside)) {
             return node;
         }
         List<Source> sources = new ArrayList<>(node.sources());
@@ -105,7 +105,7 @@ final class GaleraNode {
 
     private static @Nullable Position position(Map<String, String> status) {
         return "ON".equals(status.get("wsrep_ready"))
-                ? new WriteSets(
+                ? new GaleraPosition(
                         String.valueOf(status.get("wsrep_cluster_state_uuid")),
                         Long.parseLong(status.getOrDefault("wsrep_last_committed", "")))
                 : null;

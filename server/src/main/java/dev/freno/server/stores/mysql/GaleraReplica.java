@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param inside the position that is compared with the other nodes
  * @param outside the position that is compared with the external source
  */
-record GaleraReplica(WriteSets inside, Position outside) implements Position {
+record GaleraReplica(GaleraPosition inside, Position outside) implements Position {
     @Override
     public boolean covers(Position other) {
         return other instanceof GaleraReplica replica

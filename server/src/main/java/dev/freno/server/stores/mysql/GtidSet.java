@@ -55,12 +55,12 @@ public record GtidSet(
             }
         }
         Map<String, long[]> ranges = new HashMap<>();
-        found.forEach((counted, list) -> ranges.put(counted, joined(list)));
+        found.forEach((counted, list) -> ranges.put(counted, mergeIntervals(list)));
         return new GtidSet(Map.copyOf(ranges), isByFile);
     }
 
     /** Sorts intervals, and merges those that overlap or are adjacent. */
-    private static long[] joined(List<long[]> ranges) {
+    private static long[] mergeIntervals(List<long[]> ranges) {
         ranges.sort(Comparator.comparingLong(range -> range[0]));
         long[] joined = new long[2 * ranges.size()];
         int end = 0;
@@ -93,7 +93,7 @@ public record GtidSet(
                     both.add(new long[] {list[i], list[i + 1]});
                 }
             }
-            return joined(both);
+            return mergeIntervals(both);
         }));
         return new GtidSet(Map.copyOf(all), isByFile, log);
     }
@@ -101,9 +101,9 @@ public record GtidSet(
     GtidSet subtract(GtidSet other) {
         Map<String, long[]> rest = new HashMap<>();
         ranges.forEach((counted, mine) -> {
-            long[] its = subtract(mine, other.ranges.getOrDefault(counted, new long[0]));
-            if (its.length > 0) {
-                rest.put(counted, its);
+            long[] remaining = subtract(mine, other.ranges.getOrDefault(counted, new long[0]));
+            if (remaining.length > 0) {
+                rest.put(counted, remaining);
             }
         });
         return new GtidSet(Map.copyOf(rest), isByFile);
@@ -141,12 +141,12 @@ public record GtidSet(
         Map<String, long[]> gaps = new HashMap<>();
         ranges.forEach((counted, mine) -> {
             if (mine.length > 2) {
-                long[] its = new long[mine.length - 2];
-                for (int i = 0; i < its.length; i += 2) {
-                    its[i] = mine[i + 1] + 1;
-                    its[i + 1] = mine[i + 2] - 1;
+                long[] missing = new long[mine.length - 2];
+                for (int i = 0; i < missing.length; i += 2) {
+                    missing[i] = mine[i + 1] + 1;
+                    missing[i + 1] = mine[i + 2] - 1;
                 }
-                gaps.put(counted, its);
+                gaps.put(counted, missing);
             }
         });
         return new GtidSet(Map.copyOf(gaps), isByFile);
@@ -166,20 +166,20 @@ public record GtidSet(
 
     @Override
     public boolean covers(Position other) {
-        if (other instanceof GtidSet set && hasNumbersOf(set)) {
+        if (other instanceof GtidSet set && hasComparableGtids(set)) {
             return set.ranges.entrySet().stream()
                     .allMatch(counted -> covers(ranges.get(counted.getKey()), counted.getValue()));
         }
-        BinlogCoordinates its = logOf(other);
-        return log != null && its != null && log.covers(its);
+        BinlogCoordinates otherLog = logOf(other);
+        return log != null && otherLog != null && log.covers(otherLog);
     }
 
     /** Returns the GTIDs that originated on a server, with or without a tag. */
     @Override
     public GtidSet writtenBy(String server) {
-        Map<String, long[]> its = new HashMap<>(ranges);
-        its.keySet().removeIf(counted -> !counted.startsWith(server));
-        return new GtidSet(Map.copyOf(its), isByFile);
+        Map<String, long[]> own = new HashMap<>(ranges);
+        own.keySet().removeIf(counted -> !counted.startsWith(server));
+        return new GtidSet(Map.copyOf(own), isByFile);
     }
 
     @Override
@@ -189,8 +189,8 @@ public record GtidSet(
 
     @Override
     public boolean isAheadOf(Position other, String server) {
-        long[] its = ranges.get(server);
-        return other instanceof GtidSet set && its != null && !covers(set.ranges.get(server), its);
+        long[] intervals = ranges.get(server);
+        return other instanceof GtidSet set && intervals != null && !covers(set.ranges.get(server), intervals);
     }
 
     /** Server UUIDs are unique, so any transaction from one of the origins proves a shared history. */
@@ -216,9 +216,9 @@ public record GtidSet(
 
     @Override
     public boolean isComparableWith(Position primary) {
-        BinlogCoordinates its = logOf(primary);
-        return (primary instanceof GtidSet set && hasNumbersOf(set))
-                || (isByFile && log != null && its != null && log.isComparableWith(its));
+        BinlogCoordinates otherLog = logOf(primary);
+        return (primary instanceof GtidSet set && hasComparableGtids(set))
+                || (isByFile && log != null && otherLog != null && log.isComparableWith(otherLog));
     }
 
     private static @Nullable BinlogCoordinates logOf(Position position) {
@@ -228,10 +228,10 @@ public record GtidSet(
     /**
      * Returns whether GTIDs can be compared. A replica by file and position may never get GTIDs from before it started.
      */
-    private boolean hasNumbersOf(GtidSet other) {
+    private boolean hasComparableGtids(GtidSet other) {
         return !isByFile
                 || other.ranges.entrySet().stream()
-                        .allMatch(counted -> knowsFrom(counted.getKey(), counted.getValue()[0]));
+                        .allMatch(counted -> startsAtOrBefore(counted.getKey(), counted.getValue()[0]));
     }
 
     @Override
@@ -245,9 +245,11 @@ public record GtidSet(
         StringBuilder text = new StringBuilder();
         for (String counted : new TreeSet<>(ranges.keySet())) {
             text.append(text.isEmpty() ? "" : ",").append(counted);
-            long[] its = Objects.requireNonNull(ranges.get(counted));
-            for (int i = 0; i < its.length && text.length() <= MAX_SHOWN; i += 2) {
-                text.append(':').append(its[i]).append(its[i] == its[i + 1] ? "" : "-" + its[i + 1]);
+            long[] intervals = Objects.requireNonNull(ranges.get(counted));
+            for (int i = 0; i < intervals.length && text.length() <= MAX_SHOWN; i += 2) {
+                text.append(':')
+                        .append(intervals[i])
+                        .append(intervals[i] == intervals[i + 1] ? "" : "-" + intervals[i + 1]);
             }
             if (text.length() > MAX_SHOWN) {
                 return text.append('…').toString();
@@ -256,7 +258,7 @@ public record GtidSet(
         return text.toString();
     }
 
-    private boolean knowsFrom(String server, long first) {
+    private boolean startsAtOrBefore(String server, long first) {
         long[] mine = ranges.get(server);
         return mine != null && mine[0] <= first;
     }

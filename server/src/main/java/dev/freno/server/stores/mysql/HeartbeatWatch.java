@@ -153,7 +153,7 @@ final class HeartbeatWatch {
             List<Writer> leaders = counted.stream()
                     .filter(writer -> all.stream().noneMatch(other -> other.replica.equals(writer.id)))
                     .toList();
-            counted.removeIf(writer -> leaders.stream().anyMatch(writer::isFollowedBy));
+            counted.removeIf(writer -> leaders.stream().anyMatch(writer::isSucceededBy));
         }
         if (counted.isEmpty()) {
             return AnswerReader.unusable("there is no heartbeat but those that it writes itself", atNanos);
@@ -174,7 +174,7 @@ final class HeartbeatWatch {
         }
         List<Note> notes = new ArrayList<>();
         if (worst.seconds() >= BEHIND_SECONDS) {
-            notes.addAll(reasons(worst, isPrimary, replication == null ? status.ask() : replication, atNanos));
+            notes.addAll(explainLag(worst, isPrimary, replication == null ? status.ask() : replication, atNanos));
         }
         if (counted.size() > 1) {
             notes.add(Note.of("the servers "
@@ -188,7 +188,8 @@ final class HeartbeatWatch {
         return new Value(Math.max(0, worst.seconds()), atNanos, false, Note.all(notes.toArray(Note[]::new)));
     }
 
-    private List<Note> reasons(Writer worst, boolean isPrimary, @Nullable ReplicationStatus replication, long atNanos) {
+    private List<Note> explainLag(
+            Writer worst, boolean isPrimary, @Nullable ReplicationStatus replication, long atNanos) {
         Note known = replication == null ? null : replication.note();
         if (known != null) {
             return List.of(known);
@@ -238,7 +239,7 @@ final class HeartbeatWatch {
                 changedNanos = atNanos;
             } else if (!latest.equals(time)) {
                 boolean wasSilent = (atNanos - changedNanos) / NANOS >= SILENT_SECONDS;
-                if (wasSilent && (changedRound == 0 || all.stream().anyMatch(this::isFollowedBy))) {
+                if (wasSilent && (changedRound == 0 || all.stream().anyMatch(this::isSucceededBy))) {
                     beganRound = round;
                 }
                 changedRound = round;
@@ -266,7 +267,7 @@ final class HeartbeatWatch {
          * Returns whether another writer has succeeded this one: it started after this one stopped, or it is active
          * while this one's row is very old and has never changed.
          */
-        boolean isFollowedBy(Writer other) {
+        boolean isSucceededBy(Writer other) {
             return (other.beganRound >= changedRound && other.changedRound > changedRound)
                     || (changedRound == 0 && age >= GONE_SECONDS && other.age < GONE_SECONDS);
         }

@@ -27,7 +27,7 @@ public record MariaDbPosition(
         Map<String, String> last,
         Map<String, Long> numbers,
         boolean isByFile,
-        Domains unsent,
+        GtidDomains unsent,
         String writer,
         boolean isFiltered,
         @Nullable MariaDbPosition binlog)
@@ -64,11 +64,11 @@ public record MariaDbPosition(
                 numbers.merge(server, Long.parseLong(parts[2]), merge);
             }
         }
-        return new MariaDbPosition(Map.copyOf(last), Map.copyOf(numbers), isByFile, Domains.NONE, "", false, null);
+        return new MariaDbPosition(Map.copyOf(last), Map.copyOf(numbers), isByFile, GtidDomains.NONE, "", false, null);
     }
 
     /** Returns a copy of this position for a server that never receives the given domains. */
-    MariaDbPosition lacking(Domains domains) {
+    MariaDbPosition lacking(GtidDomains domains) {
         return new MariaDbPosition(last, numbers, isByFile, domains, writer, isFiltered, binlog);
     }
 
@@ -155,16 +155,16 @@ public record MariaDbPosition(
 
     @Override
     public MariaDbPosition writtenBy(String server) {
-        Map<String, String> itsLast = new HashMap<>();
-        Map<String, Long> itsNumbers = new HashMap<>();
+        Map<String, String> ownLast = new HashMap<>();
+        Map<String, Long> ownNumbers = new HashMap<>();
         numbers.forEach((counted, number) -> {
             if (counted.endsWith("-" + server)) {
-                itsLast.put(counted.substring(0, counted.indexOf('-')), counted);
-                itsNumbers.put(counted, number);
+                ownLast.put(counted.substring(0, counted.indexOf('-')), counted);
+                ownNumbers.put(counted, number);
             }
         });
         return new MariaDbPosition(
-                Map.copyOf(itsLast), Map.copyOf(itsNumbers), isByFile, unsent, writer, isFiltered, null);
+                Map.copyOf(ownLast), Map.copyOf(ownNumbers), isByFile, unsent, writer, isFiltered, null);
     }
 
     @Override

@@ -33,7 +33,7 @@ final class MySqlMetrics {
 
     private final MySqlConnection connection;
     private final ServerDialect dialect;
-    private final Replication replication;
+    private final ReplicationReader replication;
     private final Map<MetricQuery.Heartbeat, HeartbeatWatch> heartbeats;
     private final AuroraLag auroraLag = new AuroraLag();
     private final BusySessions busy = new BusySessions();
@@ -43,7 +43,7 @@ final class MySqlMetrics {
     MySqlMetrics(
             MySqlConnection connection,
             ServerDialect dialect,
-            Replication replication,
+            ReplicationReader replication,
             Map<MetricQuery.Heartbeat, HeartbeatWatch> heartbeats) {
         this.connection = connection;
         this.dialect = dialect;

@@ -34,7 +34,7 @@ final class MySqlServer extends SqlSession {
     private final MySqlConnection connection;
     private final List<MetricQuery> queries;
     private final ServerDialect dialect;
-    private final Replication replication;
+    private final ReplicationReader replication;
     private final MySqlMetrics metrics;
     private final Moments moments;
     private final AtomicLong patienceNanos;
@@ -68,8 +68,8 @@ final class MySqlServer extends SqlSession {
         this.connection = connection;
         this.queries = queries;
         this.dialect = new ServerDialect(address, connection);
-        this.replication =
-                new Replication(address, connection, dialect, shared.gaps, shared.unsent, isPrimaryConfigured, moments);
+        this.replication = new ReplicationReader(
+                address, connection, dialect, shared.gaps, shared.unsent, isPrimaryConfigured, moments);
         this.metrics = new MySqlMetrics(connection, dialect, replication, shared.heartbeats);
         this.moments = moments;
         this.patienceNanos = shared.patienceNanos;
@@ -77,28 +77,28 @@ final class MySqlServer extends SqlSession {
 
     @Override
     public @Nullable Reading ask(int metric, long askedNanos) throws ServerException {
-        Optional<Reading> answer = answeredAlone(
+        Optional<Reading> answer = runMetricQuery(
                 () -> Optional.ofNullable(metrics.read(queries.get(metric), askedNanos)),
                 failure -> Optional.of(failure.reading(askedNanos)));
         return answer.orElse(null);
     }
 
     @Override
-    public ServerState look() throws ServerException {
-        ServerState state = answered(() -> dialect.ask(replication::state), failure -> failure.refusal(dialect.id()));
+    public ServerState readReplicationState() throws ServerException {
+        ServerState state = runQuery(() -> dialect.ask(replication::state), failure -> failure.refusal(dialect.id()));
         return state.on(dialect.machine());
     }
 
     @Override
-    public LatestWrite written() throws ServerException {
-        return answered(() -> dialect.ask(replication::latestWrite), failure -> LatestWrite.failed(failure.why()));
+    public LatestWrite readLatestWrite() throws ServerException {
+        return runQuery(() -> dialect.ask(replication::latestWrite), failure -> LatestWrite.failed(failure.why()));
     }
 
     @Override
     public Accounts accounts() throws ServerException {
-        return answered(
+        return runQuery(
                 () -> dialect.ask(() -> WritingAccounts.ask(connection, dialect.isMariaDb())),
-                failure -> new NotCounted(WritingAccounts.wayOut(failure)));
+                failure -> new NotCounted(WritingAccounts.adviceFor(failure)));
     }
 
     @Override
@@ -108,7 +108,7 @@ final class MySqlServer extends SqlSession {
     }
 
     @Override
-    protected boolean isHopeless(ServerException failure) {
+    protected boolean needsReconnect(ServerException failure) {
         if (failure.kind() != FailureKind.AUTH) {
             return false;
         }

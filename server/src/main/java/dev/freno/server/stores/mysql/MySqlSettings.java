@@ -142,11 +142,11 @@ public record MySqlSettings(
             MySqlFailure failure;
             try {
                 MySqlConnection connection = login.connect(server);
-                GaleraNode.answerAtOnce(connection);
-                Map<MetricQuery.Heartbeat, HeartbeatWatch> its = new HashMap<>();
+                GaleraNode.disableSyncWait(connection);
+                Map<MetricQuery.Heartbeat, HeartbeatWatch> serverHeartbeats = new HashMap<>();
                 for (MetricQuery query : queries) {
                     if (query instanceof MetricQuery.Heartbeat heartbeat) {
-                        its.put(
+                        serverHeartbeats.put(
                                 heartbeat,
                                 watch(
                                         heartbeat,
@@ -163,7 +163,7 @@ public record MySqlSettings(
                         server,
                         connection,
                         queries,
-                        new MySqlServer.Shared(its, gaps, unsent, patience),
+                        new MySqlServer.Shared(serverHeartbeats, gaps, unsent, patience),
                         isPrimaryConfigured,
                         moments);
             } catch (IOException unreachable) {
@@ -175,18 +175,18 @@ public record MySqlSettings(
         }
 
         @Override
-        public void succeed(Connector before) {
-            if (before instanceof Connecting known) {
-                heartbeats.putAll(known.heartbeats);
+        public void inheritFrom(Connector before) {
+            if (before instanceof Connecting existing) {
+                heartbeats.putAll(existing.heartbeats);
             }
         }
     }
 
     static HeartbeatWatch watch(
-            MetricQuery.Heartbeat heartbeat, InstanceKey server, Map<InstanceKey, HeartbeatWatch> known) {
-        if (known.size() > MAX_REMEMBERED) {
-            known.clear();
+            MetricQuery.Heartbeat heartbeat, InstanceKey server, Map<InstanceKey, HeartbeatWatch> existing) {
+        if (existing.size() > MAX_REMEMBERED) {
+            existing.clear();
         }
-        return known.computeIfAbsent(server, first -> new HeartbeatWatch(heartbeat, known.values()));
+        return existing.computeIfAbsent(server, first -> new HeartbeatWatch(heartbeat, existing.values()));
     }
 }

@@ -58,16 +58,16 @@ final class PermanentGtidGaps {
             BinlogCoordinates applied, @Nullable LogEnd next, GtidSet passed) {
         static Progress after(@Nullable Progress before, BinlogCoordinates applied, @Nullable LogEnd latest) {
             // Start over if the replica was repositioned to an earlier offset, because it may now get what it lacked.
-            Progress known = before != null && applied.covers(before.applied)
+            Progress previous = before != null && applied.covers(before.applied)
                     ? before
                     : new Progress(applied, latest, GtidSet.NONE);
-            LogEnd next = known.next;
+            LogEnd next = previous.next;
             if (next == null || (latest != null && !latest.log.covers(next.log))) {
                 next = latest;
             }
             return next != null && applied.covers(next.log)
                     ? new Progress(applied, latest, next.executed)
-                    : new Progress(applied, next, known.passed);
+                    : new Progress(applied, next, previous.passed);
         }
     }
 
@@ -91,9 +91,9 @@ final class PermanentGtidGaps {
      * receive.
      */
     synchronized GtidSet of(String replica, GtidSet executed, List<Channel> channels, long nowNanos) {
-        Server its = server(replica);
+        Server state = server(replica);
         if (channels.size() == 1 && channels.getFirst().applied != null) {
-            return ofOneByFile(its, executed, channels.getFirst(), channels.getFirst().applied, nowNanos);
+            return gapsOfSingleFileChannel(state, executed, channels.getFirst(), channels.getFirst().applied, nowNanos);
         }
         Map<String, Progress> progress = new HashMap<>();
         GtidSet gaps = executed.gaps();
@@ -107,7 +107,7 @@ final class PermanentGtidGaps {
             GtidSet never = isPresent ? source.lacking : GtidSet.NONE;
             if (channel.applied != null) {
                 String key = channel.name + "/" + channel.source;
-                Progress latest = Progress.after(its.channels.get(key), channel.applied, source.end);
+                Progress latest = Progress.after(state.channels.get(key), channel.applied, source.end);
                 progress.put(key, latest);
                 never = never.union(latest.passed);
             }
@@ -117,42 +117,42 @@ final class PermanentGtidGaps {
                     ? unfilled.union(gaps.subtract(source.end.executed))
                     : unfilled;
         }
-        its.channels = progress;
-        its.lacking = gaps.intersect(sent);
-        its.toldNanos = nowNanos;
-        return its.lacking;
+        state.channels = progress;
+        state.lacking = gaps.intersect(sent);
+        state.toldNanos = nowNanos;
+        return state.lacking;
     }
 
     /**
      * Returns the permanent gaps of a replica with one channel by file and position: the GTIDs that it lacks although
      * it has passed them in the source's log, as after loading a dump.
      */
-    private GtidSet ofOneByFile(
-            Server its, GtidSet executed, Channel channel, BinlogCoordinates applied, long nowNanos) {
+    private GtidSet gapsOfSingleFileChannel(
+            Server state, GtidSet executed, Channel channel, BinlogCoordinates applied, long nowNanos) {
         Server source = server(channel.source);
         source.neededNanos = nowNanos;
         String key = channel.name + "/" + channel.source;
-        Progress latest = Progress.after(its.channels.get(key), applied, source.end);
-        its.channels = Map.of(key, latest);
-        its.lacking = latest.passed.subtract(executed);
-        its.toldNanos = nowNanos;
-        return its.lacking;
+        Progress latest = Progress.after(state.channels.get(key), applied, source.end);
+        state.channels = Map.of(key, latest);
+        state.lacking = latest.passed.subtract(executed);
+        state.toldNanos = nowNanos;
+        return state.lacking;
     }
 
     /**
      * Returns whether a server's binlog coordinates must be probed, because a replica has gaps or replicates by file.
      */
-    synchronized boolean needsLogOf(String server, long nowNanos) {
-        Server known = servers.get(server);
-        return known != null && nowNanos - known.neededNanos < OLD_NANOS;
+    synchronized boolean needsBinlogCoordinates(String server, long nowNanos) {
+        Server previous = servers.get(server);
+        return previous != null && nowNanos - previous.neededNanos < OLD_NANOS;
     }
 
     /** Records a server's executed GTID set and the end of its binary log. */
     synchronized void logEnds(String server, LogEnd end, boolean followsNobody, long nowNanos) {
-        Server its = server(server);
-        its.end = end;
-        its.followsNobody = followsNobody;
-        its.toldNanos = nowNanos;
+        Server state = server(server);
+        state.end = end;
+        state.followsNobody = followsNobody;
+        state.toldNanos = nowNanos;
     }
 
     private Server server(String id) {

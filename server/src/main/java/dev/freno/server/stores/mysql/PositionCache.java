@@ -17,14 +17,14 @@ final class PositionCache {
      * @param parser converts the text and {@code isByFile} into a position
      */
     Position parse(String latestText, boolean isByFile, BiFunction<String, Boolean, Position> parser) {
-        Position known = position;
-        if (known == null || !latestText.equals(text) || isByFile != this.isByFile) {
+        Position cached = position;
+        if (cached == null || !latestText.equals(text) || isByFile != this.isByFile) {
             Position latest = parser.apply(latestText, isByFile);
-            known = latest instanceof GtidSet set && known instanceof GtidSet before ? set.after(before) : latest;
-            position = known;
+            cached = latest instanceof GtidSet set && cached instanceof GtidSet before ? set.after(before) : latest;
+            position = cached;
             text = latestText;
             this.isByFile = isByFile;
         }
-        return known;
+        return cached;
     }
 }

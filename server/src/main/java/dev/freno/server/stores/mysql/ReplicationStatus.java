@@ -170,7 +170,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
     /** Returns each MariaDB channel with the GTID domains that it filters out. */
     List<FilteredGtidDomains.Channel> filtered() {
         List<Source> sources = sources();
-        List<Domains> filtered = channels().map(Channel::filtered).toList();
+        List<GtidDomains> filtered = channels().map(Channel::filtered).toList();
         return sources.size() < filtered.size()
                 ? List.of()
                 : IntStream.range(0, filtered.size())
@@ -179,9 +179,9 @@ record ReplicationStatus(Table table, @Nullable String host) {
     }
 
     /** Returns whether the server has several channels, and at least one of them filters GTID domains. */
-    boolean choosesDomains() {
+    boolean filtersDomainsPerChannel() {
         return table.rowCount() > 1
-                && channels().anyMatch(channel -> !channel.filtered().equals(Domains.NONE));
+                && channels().anyMatch(channel -> !channel.filtered().equals(GtidDomains.NONE));
     }
 
     boolean isRunning() {
@@ -316,12 +316,12 @@ record ReplicationStatus(Table table, @Nullable String host) {
          * Returns the GTID domains that this channel filters out. MariaDB applies domain filters only when it uses
          * GTIDs.
          */
-        Domains filtered() {
+        GtidDomains filtered() {
             String only = text("Replicate_Do_Domain_Ids");
             String without = text("Replicate_Ignore_Domain_Ids");
             return text("Using_Gtid").equalsIgnoreCase("No") || (only.isEmpty() && without.isEmpty())
-                    ? Domains.NONE
-                    : new Domains(
+                    ? GtidDomains.NONE
+                    : new GtidDomains(
                             Set.copyOf(List.of((only.isEmpty() ? without : only).split("\\D+"))), !only.isEmpty());
         }
 

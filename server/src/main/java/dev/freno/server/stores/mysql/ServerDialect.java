@@ -5,7 +5,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
 import dev.freno.server.net.Table;
-import dev.freno.server.stores.probe.SqlSession.Question;
+import dev.freno.server.stores.probe.SqlSession.Query;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -65,27 +65,27 @@ final class ServerDialect {
      * Runs a query, and retries it in the other dialect if the server does not recognise it. A dialect that works is
      * kept.
      */
-    <T> T ask(Question<T> question) throws SQLException {
+    <T> T ask(Query<T> query) throws SQLException {
         try {
-            return question.ask();
+            return query.ask();
         } catch (SQLException refused) {
             if (!MySqlFailure.isUnsupportedStatement(refused)) {
                 throw refused;
             }
-            String known = id;
-            speak(!isMariaDb);
+            String previousId = id;
+            switchDialect(!isMariaDb);
             id = "";
             try {
-                return question.ask();
-            } catch (SQLException again) {
-                speak(!isMariaDb);
-                id = known;
-                throw MySqlFailure.isUnsupportedStatement(again) ? refused : again;
+                return query.ask();
+            } catch (SQLException secondError) {
+                switchDialect(!isMariaDb);
+                id = previousId;
+                throw MySqlFailure.isUnsupportedStatement(secondError) ? refused : secondError;
             }
         }
     }
 
-    private void speak(boolean mariaDb) {
+    private void switchDialect(boolean mariaDb) {
         isMariaDb = mariaDb;
         statusForms = ReplicationStatus.statements(connection.version(), mariaDb);
         statusForm = 0;
@@ -108,9 +108,9 @@ final class ServerDialect {
 
     void readId() throws SQLException {
         if (id.isEmpty()) {
-            Table told = connection.query(isMariaDb ? MARIADB_ID : MYSQL_ID);
-            machine = told.firstText(1);
-            id = told.firstText(0);
+            Table identity = connection.query(isMariaDb ? MARIADB_ID : MYSQL_ID);
+            machine = identity.firstText(1);
+            id = identity.firstText(0);
         }
     }
 
@@ -123,7 +123,7 @@ final class ServerDialect {
                 if (ReplicationStatus.isOfMariaDb(answer, isMariaDb) == isMariaDb) {
                     return ReplicationStatus.of(answer, host);
                 }
-                speak(!isMariaDb);
+                switchDialect(!isMariaDb);
             } catch (SQLException refused) {
                 boolean mayBeRds = isMariaDb
                         && MySqlFailure.of(refused).kind() == FailureKind.AUTH

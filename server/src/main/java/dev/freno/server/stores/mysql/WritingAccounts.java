@@ -65,22 +65,22 @@ final class WritingAccounts {
             return new NotCounted(
                     "the primary has more than " + MAX_BY_ROWS + " accounts, which it takes too long to count");
         }
-        Table told = connection.query(countsBytes ? BYTES : ROWS, WrittenByAccount.MAX_ACCOUNTS);
-        if (told.rowCount() > WrittenByAccount.MAX_ACCOUNTS) {
+        Table result = connection.query(countsBytes ? BYTES : ROWS, WrittenByAccount.MAX_ACCOUNTS);
+        if (result.rowCount() > WrittenByAccount.MAX_ACCOUNTS) {
             return new NotCounted("the primary has more than " + WrittenByAccount.MAX_ACCOUNTS + " accounts");
         }
-        if (countsBytes && told.rowCount() == 0) {
+        if (countsBytes && result.rowCount() == 0) {
             // With the PROCESS privilege, at least freno's own account would be listed.
             return new NotCounted(HIDDEN);
         }
         Map<String, Long> written = new HashMap<>();
-        told.rows()
+        result.rows()
                 .forEach(row -> written.merge(String.valueOf(row[0]), Long.valueOf(String.valueOf(row[1])), Long::sum));
         written.remove(String.valueOf(settings[4]));
         return new WrittenByAccount(countsBytes ? Unit.BYTES : Unit.ROWS, String.valueOf(settings[0]), written, 0);
     }
 
-    static String wayOut(ServerException failure) {
+    static String adviceFor(ServerException failure) {
         return failure.kind() == FailureKind.AUTH
                 ? "freno's account may not see it: grant select on performance_schema.*"
                 : failure.detail();

@@ -1,6 +1,6 @@
 /**
  * Probes MySQL and MariaDB servers. A {@code MySqlServer} is a session with one server. {@code ServerDialect} detects
- * which statements the server takes, {@code Replication} reads its sources and position, and {@code MySqlMetrics} reads
+ * which statements the server takes, {@code ReplicationReader} reads its sources and position, and {@code MySqlMetrics} reads
  * all other metrics. Classes such as {@code ReplicationStatus} and {@code GtidSet} parse the results.
  *
  * <p>For example, {@code SHOW REPLICA STATUS} on a replica returns the source {@code db1:3306} and the GTID set

@@ -33,10 +33,10 @@ final class Aurora {
         return REFUSALS.contains(String.valueOf(refusal.getSQLState()));
     }
 
-    static ServerState state(SqlConnection connection, JobWrites writes) throws SQLException {
+    static ServerState state(SqlConnection connection, ReadOnlyDetector writes) throws SQLException {
         @Nullable Object[] identity = connection.query(IDENTITY).rows().getFirst();
         boolean isWriter = "f".equals(identity[1]);
-        JobWrites.State jobs = isWriter ? writes.state() : new JobWrites.State(false, null);
+        ReadOnlyDetector.State jobs = isWriter ? writes.state() : new ReadOnlyDetector.State(false, null);
         return new ServerState(
                 String.valueOf(identity[0]),
                 List.of(),

@@ -23,14 +23,14 @@ final class CommitsOnDisk {
     private static final int PAGE_HEADER = 40;
 
     /** The samples whose WAL insert position has not been flushed yet, oldest first. */
-    private final Deque<Question> unwritten = new ArrayDeque<>();
+    private final Deque<WalSample> unwritten = new ArrayDeque<>();
 
     private String transactions = "";
     private long endedNanos;
     private long onDisk;
     private long completeNanos;
 
-    private record Question(long askedNanos, long logEnd) {}
+    private record WalSample(long askedNanos, long logEnd) {}
 
     /**
      * Records a sample of the primary's WAL positions.
@@ -64,7 +64,7 @@ final class CommitsOnDisk {
             unwritten.clear();
             completeNanos = askedNanos;
         } else if (unwritten.size() < MAX_QUESTIONS) {
-            unwritten.addLast(new Question(askedNanos, logEnd));
+            unwritten.addLast(new WalSample(askedNanos, logEnd));
         }
         return completeNanos;
     }

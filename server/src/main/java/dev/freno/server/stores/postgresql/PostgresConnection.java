@@ -30,7 +30,7 @@ final class PostgresConnection extends SqlConnection {
      */
     private static final long CONFLICT_NANOS = Duration.ofMillis(200).toNanos();
 
-    private final Map<String, PreparedStatement> asked = new HashMap<>();
+    private final Map<String, PreparedStatement> statements = new HashMap<>();
     private final long pid;
 
     PostgresConnection(Connection driver, BoundedSocket socket, InetAddress address) throws SQLException {
@@ -64,12 +64,12 @@ final class PostgresConnection extends SqlConnection {
             // The question mark is an SQL operator, which a PreparedStatement would mistake for a parameter.
             return super.ask(sql, maxRows);
         }
-        PreparedStatement question = asked.get(sql);
-        if (question == null) {
-            question = driver().prepareStatement(sql);
-            asked.put(sql, question);
+        PreparedStatement statement = statements.get(sql);
+        if (statement == null) {
+            statement = driver().prepareStatement(sql);
+            statements.put(sql, statement);
         }
-        try (ResultSet answer = question.executeQuery()) {
+        try (ResultSet answer = statement.executeQuery()) {
             return read(answer, maxRows);
         }
     }
@@ -81,10 +81,10 @@ final class PostgresConnection extends SqlConnection {
     @Override
     public boolean end(SqlConnection earlier) throws SQLException {
         long left = earlier instanceof PostgresConnection other ? other.pid : 0;
-        String its = "select pg_terminate_backend(pid) from pg_stat_activity"
+        String terminate = "select pg_terminate_backend(pid) from pg_stat_activity"
                 + " where usename = session_user and application_name = 'freno' and pid = " + left;
         for (int i = 0; i < ATTEMPTS; i++) {
-            if (super.ask(its, 1).rowCount() == 0) {
+            if (super.ask(terminate, 1).rowCount() == 0) {
                 return true;
             }
             LockSupport.parkNanos(PAUSE_NANOS);

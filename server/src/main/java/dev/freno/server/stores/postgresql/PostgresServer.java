@@ -47,8 +47,8 @@ final class PostgresServer extends SqlSession {
 
     private final SqlConnection connection;
     private final List<PostgresQuery> queries;
-    private final Function<String, Followers> followersOf;
-    private final WalStatusReader place;
+    private final Function<String, WalConsumers> followersOf;
+    private final WalStatusReader walStatus;
     private final WritingRoles roles = new WritingRoles();
     private final BusySessions busy = new BusySessions();
 
@@ -56,23 +56,23 @@ final class PostgresServer extends SqlSession {
     PostgresServer(
             SqlConnection connection,
             List<PostgresQuery> queries,
-            Function<String, Followers> followersOf,
+            Function<String, WalConsumers> followersOf,
             Moments moments) {
         super(connection);
         this.connection = connection;
         this.queries = queries;
         this.followersOf = followersOf;
-        this.place = new WalStatusReader(connection, moments);
+        this.walStatus = new WalStatusReader(connection, moments);
     }
 
     @Override
     public Reading ask(int metric, long askedNanos) throws ServerException {
-        return answeredAlone(
+        return runMetricQuery(
                 () -> switch (queries.get(metric)) {
                     case PostgresQuery.Select select -> number(select.text(), askedNanos);
-                    case Named.LAG -> number(place.isAurora() ? Aurora.LAG : OWN_LAG, askedNanos);
+                    case Named.LAG -> number(walStatus.isAurora() ? Aurora.LAG : OWN_LAG, askedNanos);
                     // Aurora's shared storage applies the WAL, so readers have no replay backlog.
-                    case Named.UNREPLAYED -> number(place.isAurora() ? "select 0" : OWN_LAG, askedNanos);
+                    case Named.UNREPLAYED -> number(walStatus.isAurora() ? "select 0" : OWN_LAG, askedNanos);
                     case PostgresQuery.StandbysOfOnlyHost _ ->
                         throw new IllegalArgumentException("not a metric of a server");
                     case Named.BUSY -> busy(connection.query(BUSY), askedNanos);
@@ -100,12 +100,12 @@ final class PostgresServer extends SqlSession {
         if (!(queries.get(metric) instanceof Named named)) {
             return Map.of(); // this primary is not the store's only host: see StandbysOfOnlyHost
         }
-        if (place.isAurora() && (named == Named.ARCHIVER || named.isStandbyLag())) {
+        if (walStatus.isAurora() && (named == Named.ARCHIVER || named.isStandbyLag())) {
             // Aurora's storage layer handles archiving and replication.
             return Map.of();
         }
-        Followers followers = followersOf.apply(place.cluster());
-        return answeredAlone(
+        WalConsumers followers = followersOf.apply(walStatus.cluster());
+        return runMetricQuery(
                 () -> switch (named) {
                     case SLOTS -> followers.slots(connection, askedNanos);
                     case ARCHIVER -> followers.archiver(connection, askedNanos);
@@ -121,8 +121,8 @@ final class PostgresServer extends SqlSession {
     }
 
     @Override
-    public ServerState look() throws ServerException {
-        return answered(place::state, failure -> failure.refusal(place.id()));
+    public ServerState readReplicationState() throws ServerException {
+        return runQuery(walStatus::state, failure -> failure.refusal(walStatus.id()));
     }
 
     /**
@@ -130,15 +130,15 @@ final class PostgresServer extends SqlSession {
      * position.
      */
     @Override
-    public LatestWrite written() throws ServerException {
-        return answered(
-                () -> Objects.requireNonNullElse(place.state().written(), new LatestWrite(null, true)),
+    public LatestWrite readLatestWrite() throws ServerException {
+        return runQuery(
+                () -> Objects.requireNonNullElse(walStatus.state().written(), new LatestWrite(null, true)),
                 failure -> LatestWrite.failed(failure.why()));
     }
 
     @Override
     public Accounts accounts() throws ServerException {
-        return answered(() -> roles.ask(connection), failure -> new NotCounted(failure.detail()));
+        return runQuery(() -> roles.ask(connection), failure -> new NotCounted(failure.detail()));
     }
 
     @Override
@@ -151,7 +151,7 @@ final class PostgresServer extends SqlSession {
      * out.
      */
     @Override
-    protected boolean isHopeless(ServerException failure) {
+    protected boolean needsReconnect(ServerException failure) {
         return false;
     }
 }

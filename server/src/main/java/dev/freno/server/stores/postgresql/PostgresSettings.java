@@ -89,11 +89,11 @@ record PostgresSettings(
             PostgresLogin login,
             List<PostgresQuery> queries,
             double slotBytes,
-            ConcurrentMap<String, Followers> followers,
+            ConcurrentMap<String, WalConsumers> followers,
             Moments moments)
             implements Connector {
-        Followers followers(String cluster) {
-            return followers.computeIfAbsent(cluster, first -> new Followers(slotBytes, moments));
+        WalConsumers followers(String cluster) {
+            return followers.computeIfAbsent(cluster, first -> new WalConsumers(slotBytes, moments));
         }
 
         @Override
@@ -106,9 +106,10 @@ record PostgresSettings(
         }
 
         @Override
-        public void succeed(Connector before) {
-            if (before instanceof Connecting known) {
-                known.followers.forEach((cluster, its) -> followers(cluster).succeed(its));
+        public void inheritFrom(Connector before) {
+            if (before instanceof Connecting previous) {
+                previous.followers.forEach(
+                        (cluster, state) -> followers(cluster).inheritFrom(state));
             }
         }
     }

@@ -43,8 +43,8 @@ final class RestartPoints {
         }
     }
 
-    boolean isDue(Table told, boolean isAwaited) {
-        @Nullable Object[] row = told.rows().getFirst();
+    boolean isDue(Table result, boolean isAwaited) {
+        @Nullable Object[] row = result.rows().getFirst();
         double written = Double.parseDouble(String.valueOf(row[0]));
         String open = String.valueOf(row[2]);
         boolean isNeeded = Math.abs(written - newest) >= APART_BYTES || (isAwaited && !open.equals(oldest));

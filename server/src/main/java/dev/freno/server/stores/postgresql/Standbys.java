@@ -97,10 +97,10 @@ final class Standbys {
         this.moments = moments;
     }
 
-    synchronized void succeed(Standbys before) {
+    synchronized void inheritFrom(Standbys before) {
         synchronized (before) {
             connectedNanos.putAll(before.connectedNanos);
-            senders.succeed(before.senders);
+            senders.inheritFrom(before.senders);
             // Copy the clock, because the old store keeps using it until the new store takes over.
             clock = before.clock.copy();
             history = before.history;
@@ -133,7 +133,7 @@ final class Standbys {
                 number(primary[5]),
                 (long) Double.parseDouble(String.valueOf(primary[7])),
                 askedNanos);
-        clock.add(place(written), askedNanos, completeNanos);
+        clock.add(walPosition(written), askedNanos, completeNanos);
         Map<InstanceKey, Follower> lags = new HashMap<>();
         List<WalSenders.Sender> connected = new ArrayList<>();
         for (@Nullable Object[] standby : standbys.rows()) {
@@ -145,7 +145,8 @@ final class Standbys {
             }
             InstanceKey name = name(standby[0], standby[1]);
             connected.add(new WalSenders.Sender(name, String.valueOf(standby[5]), String.valueOf(standby[6])));
-            Reading lag = lag(place(applied(number(standby[2]), number(standby[4]), written)), askedNanos);
+            Reading lag =
+                    lag(walPosition(effectiveReplayLsn(number(standby[2]), number(standby[4]), written)), askedNanos);
             // If several standbys have the same name, the worst lag counts.
             lags.merge(name, new Follower(lag, false), (one, other) -> seconds(one) > seconds(other) ? one : other);
         }
@@ -187,11 +188,11 @@ final class Standbys {
      * Debian's {@code 17/main}, the client address is used.
      */
     static InstanceKey name(@Nullable Object application, @Nullable Object address) {
-        String its = String.valueOf(application);
-        String name =
-                USUAL_NAME.matcher(its).matches() || !OWN_NAME.matcher(its).matches()
-                        ? (address == null ? "local" : String.valueOf(address).replace(':', '-'))
-                        : its;
+        String applicationName = String.valueOf(application);
+        String name = USUAL_NAME.matcher(applicationName).matches()
+                        || !OWN_NAME.matcher(applicationName).matches()
+                ? (address == null ? "local" : String.valueOf(address).replace(':', '-'))
+                : applicationName;
         return new InstanceKey("standby." + name.replaceFirst("-+$", ""), InstanceKey.NO_PORT);
     }
 
@@ -204,7 +205,7 @@ final class Standbys {
      * last record is incomplete and cannot be replayed. A standby that lacks only that record counts as caught up. A
      * replay that hangs exactly there is noticed at the next commit.
      */
-    private long applied(long replayed, long received, long written) {
+    private long effectiveReplayLsn(long replayed, long received, long written) {
         boolean hasAll = written % CommitsOnDisk.PAGE == 0
                 && replayed >= recordEnd
                 && received >= written
@@ -216,7 +217,7 @@ final class Standbys {
         return Long.parseLong(String.valueOf(cell));
     }
 
-    private static WalPosition place(long bytes) {
+    private static WalPosition walPosition(long bytes) {
         return new WalPosition("", 0, bytes);
     }
 
@@ -231,13 +232,13 @@ final class Standbys {
                 : new Failure(
                         FailureKind.NOT_CAUGHT_UP,
                         "it still lacks what the primary had written when freno first asked, "
-                                + Followers.time((askedNanos - clock.oldestNanos()) / NANOS) + " ago",
+                                + WalConsumers.time((askedNanos - clock.oldestNanos()) / NANOS) + " ago",
                         askedNanos);
     }
 
     private Follower disconnected(long lastNanos, long askedNanos, Lost lost) {
         double seconds = (askedNanos - lastNanos) / NANOS;
-        String since = "has not been connected to the primary for " + Followers.time(seconds);
+        String since = "has not been connected to the primary for " + WalConsumers.time(seconds);
         if (lost == Lost.HOLDS_UNTIL_SKIPPED) {
             String why = since + ", and holds jobs until it is back or skipped";
             return new Follower(new Failure(FailureKind.REPLICATION_BROKEN, why, askedNanos), false);
@@ -246,7 +247,8 @@ final class Standbys {
             return new Follower(
                     new Value(seconds, askedNanos, false, Note.of(since + ": its readers see old rows")), true);
         }
-        String why = since + ", and can hold jobs until " + Followers.minuteIn(PATIENCE.toSeconds() - seconds, moments);
+        String why =
+                since + ", and can hold jobs until " + WalConsumers.minuteIn(PATIENCE.toSeconds() - seconds, moments);
         return new Follower(new Failure(FailureKind.REPLICATION_BROKEN, why, askedNanos), false);
     }
 }

@@ -44,7 +44,7 @@ final class WalSenders {
     }
 
     /** Inherits the activity of the WAL senders from before a reload. */
-    void succeed(WalSenders before) {
+    void inheritFrom(WalSenders before) {
         byPid = before.byPid;
     }
 }

@@ -61,9 +61,9 @@ final class WalStatusReader {
 
     private final SqlConnection connection;
     private final Moments moments;
-    private final JobWrites writes;
+    private final ReadOnlyDetector writes;
     private final CommitsOnDisk commits = new CommitsOnDisk();
-    private final Replay replay;
+    private final ReplayDelayFinder replay;
     private String cluster = "";
     private String id = "";
     /** The primary's cached timeline, {@code wal_writer_delay} and number of standbys; null on a standby. */
@@ -79,8 +79,8 @@ final class WalStatusReader {
     WalStatusReader(SqlConnection connection, Moments moments) {
         this.connection = connection;
         this.moments = moments;
-        this.writes = new JobWrites(connection, moments);
-        this.replay = new Replay(connection, moments);
+        this.writes = new ReadOnlyDetector(connection, moments);
+        this.replay = new ReplayDelayFinder(connection, moments);
     }
 
     /** Returns the server's id, made of its system identifier and start time; empty before the first probe. */
@@ -103,18 +103,18 @@ final class WalStatusReader {
             return Aurora.state(connection, writes);
         }
         try {
-            ServerState state = usual();
+            ServerState state = readStandardState();
             isUsual = true;
             return state;
         } catch (SQLException refusal) {
             if (isUsual || !Aurora.mayBe(refusal)) {
                 throw refusal;
             }
-            return aurora(refusal);
+            return tryAuroraState(refusal);
         }
     }
 
-    private ServerState aurora(SQLException refusal) throws SQLException {
+    private ServerState tryAuroraState(SQLException refusal) throws SQLException {
         try {
             ServerState state = Aurora.state(connection, writes);
             isAurora = true;
@@ -125,17 +125,17 @@ final class WalStatusReader {
         }
     }
 
-    private ServerState usual() throws SQLException {
+    private ServerState readStandardState() throws SQLException {
         if (id.isEmpty()) {
             @Nullable Object[] named = connection.query(ID).rows().getFirst();
             cluster = String.valueOf(named[0]);
             id = cluster + " since " + named[1];
         }
-        ServerState state = asked();
+        ServerState state = queryByLastRole();
         if (state == null) {
             // No row means that the server's role has changed since the last probe.
             isStandby = !isStandby;
-            state = asked();
+            state = queryByLastRole();
         }
         if (state == null) {
             throw new SQLException("it is being promoted");
@@ -143,35 +143,35 @@ final class WalStatusReader {
         return state;
     }
 
-    private @Nullable ServerState asked() throws SQLException {
+    private @Nullable ServerState queryByLastRole() throws SQLException {
         return isStandby ? standby() : primary();
     }
 
     private @Nullable ServerState primary() throws SQLException {
-        @Nullable Object[] known = leader;
-        if (known == null || moments.now().nanos() - leaderNanos > LEADER_PAUSE.toNanos()) {
-            known = row(LEADER);
-            leader = known;
+        @Nullable Object[] primarySettings = leader;
+        if (primarySettings == null || moments.now().nanos() - leaderNanos > LEADER_PAUSE.toNanos()) {
+            primarySettings = row(LEADER);
+            leader = primarySettings;
             leaderNanos = moments.now().nanos();
         }
         long askedNanos = moments.now().nanos();
-        @Nullable Object[] told = known == null ? null : row(PRIMARY);
-        if (known == null || told == null) {
+        @Nullable Object[] columns = primarySettings == null ? null : row(PRIMARY);
+        if (primarySettings == null || columns == null) {
             leader = null;
             return null;
         }
-        WalPosition position = new WalPosition(cluster, number(known[0]), number(told[0]));
+        WalPosition position = new WalPosition(cluster, number(primarySettings[0]), number(columns[0]));
         long completeNanos = commits.completeUntilNanos(
-                String.valueOf(told[2]),
+                String.valueOf(columns[2]),
                 position.lsn(),
-                number(told[1]),
-                (long) Double.parseDouble(String.valueOf(known[1])),
+                number(columns[1]),
+                (long) Double.parseDouble(String.valueOf(primarySettings[1])),
                 askedNanos);
-        JobWrites.State jobs = writes.state();
+        ReadOnlyDetector.State jobs = writes.state();
         LatestWrite written = new LatestWrite(position, jobs.isReadOnly(), askedNanos - completeNanos);
         Term term = new Term(true, position.timeline(), cluster);
         return new ServerState(id, List.of(), position, false, jobs.why(), null, term, written, null)
-                .feeding((int) number(known[2]));
+                .feeding((int) number(primarySettings[2]));
     }
 
     private @Nullable Object @Nullable [] row(String sql) throws SQLException {
@@ -180,21 +180,23 @@ final class WalStatusReader {
     }
 
     private @Nullable ServerState standby() throws SQLException {
-        @Nullable Object[] told = row(STANDBY);
-        if (told == null) {
+        @Nullable Object[] columns = row(STANDBY);
+        if (columns == null) {
             return null;
         }
-        long timeline = number(told[1]);
-        boolean isConnected = "t".equals(told[4]);
-        Note note = "t".equals(told[5])
+        long timeline = number(columns[1]);
+        boolean isConnected = "t".equals(columns[4]);
+        Note note = "t".equals(columns[5])
                 ? new Note("its replay is paused", Cause.REPLAY_PAUSED)
-                : isConnected && !"t".equals(told[6]) ? null : replay.holdUp(isConnected);
-        WalPosition position = told[0] == null
+                : isConnected && !"t".equals(columns[6]) ? null : replay.findDelayCause(isConnected);
+        WalPosition position = columns[0] == null
                 ? null
                 : new WalPosition(
-                        cluster, timeline, told[7] != null && waitsForMore() ? number(told[7]) : number(told[0]));
+                        cluster,
+                        timeline,
+                        columns[7] != null && isWaitingForWal() ? number(columns[7]) : number(columns[0]));
         return new ServerState(
-                id, sources(told), position, false, note, null, new Term(false, timeline, cluster), null, null);
+                id, sources(columns), position, false, note, null, new Term(false, timeline, cluster), null, null);
     }
 
     /**
@@ -202,7 +204,7 @@ final class WalStatusReader {
      * whole pages, so the last record is incomplete. A standby that waits for the rest of that record has replayed all
      * it can.
      */
-    private boolean waitsForMore() throws SQLException {
+    private boolean isWaitingForWal() throws SQLException {
         List<@Nullable Object[]> startup = connection.query(WAITS_FOR_MORE).rows();
         return !startup.isEmpty() && "t".equals(startup.getFirst()[0]);
     }

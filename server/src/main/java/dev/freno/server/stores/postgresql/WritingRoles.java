@@ -42,14 +42,14 @@ final class WritingRoles {
         long log = Long.parseLong(String.valueOf(server[1]));
         if (server[3] != null) {
             // The argument false skips the query texts, which the server would read from a file.
-            Table told = connection.query(
+            Table result = connection.query(
                     "select rolname, sum(wal_bytes) from " + server[3] + ".pg_stat_statements(false) s"
                             + " join pg_roles r on r.oid = s.userid where wal_bytes > 0 group by 1",
                     WrittenByAccount.MAX_ACCOUNTS);
             Map<String, Long> byRole = new HashMap<>();
-            told.rows().forEach(row -> byRole.put(String.valueOf(row[0]), Long.valueOf(String.valueOf(row[1]))));
+            result.rows().forEach(row -> byRole.put(String.valueOf(row[0]), Long.valueOf(String.valueOf(row[1]))));
             byRole.remove(String.valueOf(server[4]));
-            return told.rowCount() > WrittenByAccount.MAX_ACCOUNTS
+            return result.rowCount() > WrittenByAccount.MAX_ACCOUNTS
                     ? tooMany()
                     : new WrittenByAccount(Unit.BYTES, started, byRole, log);
         }
@@ -57,12 +57,12 @@ final class WritingRoles {
             return new NotCounted("the primary does not count it: add pg_stat_statements to shared_preload_libraries,"
                     + " and create extension pg_stat_statements in the database that freno logs in to");
         }
-        Table told = connection.query(SESSIONS, WrittenByAccount.MAX_ACCOUNTS);
-        if (told.rowCount() > WrittenByAccount.MAX_ACCOUNTS) {
+        Table result = connection.query(SESSIONS, WrittenByAccount.MAX_ACCOUNTS);
+        if (result.rowCount() > WrittenByAccount.MAX_ACCOUNTS) {
             return tooMany();
         }
         Map<String, Long> latest = new HashMap<>();
-        for (@Nullable Object[] row : told.rows()) {
+        for (@Nullable Object[] row : result.rows()) {
             String session = String.valueOf(row[1]);
             long bytes = Long.parseLong(String.valueOf(row[2]));
             latest.put(session, bytes);

@@ -37,7 +37,7 @@ public final class HostChecks {
     private static final int NOT_FOUND = 404;
 
     private final StoreConfig config;
-    private final Parts parts;
+    private final Services parts;
     private final Listener listener;
     private final Map<InstanceKey, Check> checks = new HashMap<>();
     /** The HTTP checks that are not running, ordered by due time, so that each host gets its turn under load. */
@@ -59,7 +59,7 @@ public final class HostChecks {
     }
 
     /** The services that the HTTP checks of all stores share. */
-    public record Parts(Asker asker, HostCheckObserver observer, Events events, RandomGenerator random) {}
+    public record Services(Asker asker, HostCheckObserver observer, Events events, RandomGenerator random) {}
 
     /** Receives the result of an HTTP check on any thread, and must pass it to {@link #ended} with the store's lock. */
     @FunctionalInterface
@@ -79,7 +79,7 @@ public final class HostChecks {
         }
     }
 
-    public HostChecks(StoreConfig config, Parts parts, Listener listener) {
+    public HostChecks(StoreConfig config, Services parts, Listener listener) {
         this.config = config;
         this.parts = parts;
         this.listener = listener;
@@ -94,7 +94,7 @@ public final class HostChecks {
     }
 
     /** Inherits the HTTP check results from before a reload. They apply until each host has been checked again. */
-    public void succeed(HostChecks before) {
+    public void inheritFrom(HostChecks before) {
         former = before.checks.keySet().stream().collect(Collectors.toMap(Function.identity(), before::result));
     }
 
@@ -103,11 +103,13 @@ public final class HostChecks {
         if (checks.keySet().retainAll(Set.copyOf(hosts))) {
             next.removeIf(check -> checks.get(check.host) != check);
         }
-        hosts.stream().filter(host -> !config.ignores(host)).forEach(host -> checks.computeIfAbsent(host, this::begin));
+        hosts.stream()
+                .filter(host -> !config.ignores(host))
+                .forEach(host -> checks.computeIfAbsent(host, this::addCheck));
         former = Map.of();
     }
 
-    private Check begin(InstanceKey host) {
+    private Check addCheck(InstanceKey host) {
         Check check = new Check(host, former.getOrDefault(host, HostCheckResult.AWAITED));
         next.add(check);
         return check;
@@ -170,7 +172,7 @@ public final class HostChecks {
                 ? HostCheckResult.FAILED
                 : status == NOT_FOUND ? HostCheckResult.NOT_FOUND : HostCheckResult.PASSED;
         if (check.result != before) {
-            tell(host, before, check.result, status == null ? message(failure) : "answers " + status);
+            publishChange(host, before, check.result, status == null ? message(failure) : "answers " + status);
         }
         return check.result != before;
     }
@@ -180,7 +182,7 @@ public final class HostChecks {
     }
 
     /** Publishes an event for a changed HTTP check result, except when a new host passes its first check. */
-    private void tell(InstanceKey host, HostCheckResult before, HostCheckResult now, String detail) {
+    private void publishChange(InstanceKey host, HostCheckResult before, HostCheckResult now, String detail) {
         StoreKey store = config.spec().key();
         switch (now) {
             case NOT_FOUND -> parts.events().publish(new Event.HostCheckChanged(store, host, false, detail));

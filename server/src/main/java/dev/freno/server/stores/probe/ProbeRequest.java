@@ -37,7 +37,7 @@ public record ProbeRequest(
     }
 
     /** Returns an immediate probe of the lag that the server itself reports, such as {@code Seconds_Behind_Source}. */
-    public static ProbeRequest forItsOwnLag(int metric, @Nullable String because) {
+    public static ProbeRequest forSelfReportedLag(int metric, @Nullable String because) {
         return new ProbeRequest(Subject.METRIC, metric, 0, because);
     }
 

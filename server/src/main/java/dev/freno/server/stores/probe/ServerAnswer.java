@@ -24,13 +24,13 @@ public sealed interface ServerAnswer {
     record MetricOfFollowers(Map<InstanceKey, Follower> followers) implements ServerAnswer {}
 
     /** Runs a probe on a session, and blocks until the server has answered. */
-    static ServerAnswer to(ProbeRequest question, ServerSession session, long askedNanos) throws ServerException {
-        return switch (question.subject()) {
-            case REPLICATION -> new Replication(session.look());
-            case PRIMARY_POSITION -> new PrimaryPosition(session.written());
-            case METRIC -> new Metric(session.ask(question.metric(), askedNanos));
-            case METRIC_OF_FOLLOWERS -> new MetricOfFollowers(session.followers(question.metric(), askedNanos));
-            case CONNECT_AGAIN -> throw new IllegalArgumentException("nothing to ask: " + question);
+    static ServerAnswer to(ProbeRequest request, ServerSession session, long askedNanos) throws ServerException {
+        return switch (request.subject()) {
+            case REPLICATION -> new Replication(session.readReplicationState());
+            case PRIMARY_POSITION -> new PrimaryPosition(session.readLatestWrite());
+            case METRIC -> new Metric(session.ask(request.metric(), askedNanos));
+            case METRIC_OF_FOLLOWERS -> new MetricOfFollowers(session.followers(request.metric(), askedNanos));
+            case CONNECT_AGAIN -> throw new IllegalArgumentException("nothing to ask: " + request);
         };
     }
 }

@@ -103,7 +103,7 @@ public final class ServerLoop implements Runnable {
         thread = Thread.currentThread();
         while (isOpen) {
             boolean isUrgent = isAwaitedByMany;
-            if (threads.isMisplaced(isUrgent)) {
+            if (threads.needsOtherThreadKind(isUrgent)) {
                 threads.start(Thread.currentThread().getName(), isUrgent, this);
                 return;
             }
@@ -156,30 +156,30 @@ public final class ServerLoop implements Runnable {
                 disconnect();
                 return AT_ONCE;
             }
-            ProbeRequest question = store.next(this);
-            if (question.atNanos() > connectedNanos) {
+            ProbeRequest request = store.next(this);
+            if (request.atNanos() > connectedNanos) {
                 isTried = true;
                 hasFailed = false;
                 isRefused = false;
                 backoff.reset();
             }
             long askedNanos = now();
-            if (askedNanos < question.atNanos()) {
-                return question.atNanos();
+            if (askedNanos < request.atNanos()) {
+                return request.atNanos();
             }
-            if (question.subject() == Subject.CONNECT_AGAIN) {
+            if (request.subject() == Subject.CONNECT_AGAIN) {
                 disconnect();
                 return AT_ONCE;
             }
-            return store.accept(this, question, ServerAnswer.to(question, connected, askedNanos), askedNanos);
+            return store.accept(this, request, ServerAnswer.to(request, connected, askedNanos), askedNanos);
         } catch (ServerException lost) {
             if (isTried && (lost.kind() == FailureKind.QUERY || lost.kind() == FailureKind.AUTH)) {
                 // Servers close connections for many reasons, and newly granted privileges need a new connection. So
                 // reconnect, and report a failure only if the new connection breaks, too.
-                giveUp();
+                abandonSession();
                 return AT_ONCE;
             }
-            return lost(lost, beganNanos);
+            return handleLostConnection(lost, beganNanos);
         } catch (RuntimeException | Error bug) {
             StackTraceElement[] trace = bug.getStackTrace();
             String place = bug.getClass().getName() + (trace.length == 0 ? "" : " " + trace[0]);
@@ -187,7 +187,8 @@ public final class ServerLoop implements Runnable {
                 lastBug = place;
                 LOG.error("asking {} failed", server, bug);
             }
-            return lost(new ServerException(FailureKind.QUERY, "unexpected: " + bug, Retry.SOON), beganNanos);
+            return handleLostConnection(
+                    new ServerException(FailureKind.QUERY, "unexpected: " + bug, Retry.SOON), beganNanos);
         }
     }
 
@@ -196,7 +197,7 @@ public final class ServerLoop implements Runnable {
         long patienceNanos = silentNanos == NEVER ? 0 : Math.min(beganNanos - silentNanos, LONGEST_PATIENCE_NANOS);
         try {
             ServerSession made = ScopedValue.where(LoginQueue.CURRENT, threads.logins(hasFailed))
-                    .where(BoundedSocket.PATIENCE, () -> waitsOn(beganNanos + patienceNanos))
+                    .where(BoundedSocket.PATIENCE, () -> keepsWaitingForLogin(beganNanos + patienceNanos))
                     .call(() -> connector.connectAfter(broken, server));
             silentNanos = NEVER;
             broken = null;
@@ -212,7 +213,7 @@ public final class ServerLoop implements Runnable {
     }
 
     /** Returns whether to keep waiting for a login that hangs. Each extension is reported to the store as a timeout. */
-    private boolean waitsOn(long untilNanos) {
+    private boolean keepsWaitingForLogin(long untilNanos) {
         long nowNanos = now();
         boolean waits = isOpen && !mayTryAgain && nowNanos < untilNanos;
         if (waits) {
@@ -222,10 +223,10 @@ public final class ServerLoop implements Runnable {
     }
 
     /** Handles a failed or lost connection, and returns the instant of the next connection attempt. */
-    private long lost(ServerException lost, long beganNanos) {
+    private long handleLostConnection(ServerException lost, long beganNanos) {
         // A server that accepts the login but hangs on a query must not get the next query at once.
         Retry retry = session != null && lost.kind() == FailureKind.TIMEOUT ? Retry.SLOWLY : lost.retry();
-        giveUp();
+        abandonSession();
         connectNanos = backoff.retryAt(retry, beganNanos, now());
         hasFailed = true;
         isRefused = retry != Retry.SOON;
@@ -233,7 +234,7 @@ public final class ServerLoop implements Runnable {
         return connectNanos;
     }
 
-    private void giveUp() {
+    private void abandonSession() {
         broken = session == null ? broken : session;
         disconnect();
     }
@@ -287,7 +288,7 @@ public final class ServerLoop implements Runnable {
     /**
      * Marks the server as the primary of many replicas, whose probe thread must not queue behind theirs. Thread-safe.
      */
-    public void isAwaitedByMany(boolean latest) {
+    public void setUrgent(boolean latest) {
         isAwaitedByMany = latest;
     }
 

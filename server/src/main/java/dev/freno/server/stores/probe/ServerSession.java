@@ -33,12 +33,12 @@ public interface ServerSession extends AutoCloseable {
     }
 
     /** Reads the server's replication status: its sources and its applied position. */
-    default ServerState look() throws ServerException {
+    default ServerState readReplicationState() throws ServerException {
         throw new UnsupportedOperationException();
     }
 
     /** Reads a primary's write position and whether it is read-only. */
-    default LatestWrite written() throws ServerException {
+    default LatestWrite readLatestWrite() throws ServerException {
         throw new UnsupportedOperationException();
     }
 

@@ -88,7 +88,7 @@ public class ServerThreads implements AutoCloseable {
      *
      * @param isUrgent whether many replicas depend on the loop's probes, so that it needs a platform thread
      */
-    boolean isMisplaced(boolean isUrgent) {
+    boolean needsOtherThreadKind(boolean isUrgent) {
         return Thread.currentThread().isVirtual() ? isUrgent : !isUrgent && running.get() > MAX_PLATFORM;
     }
 
@@ -136,21 +136,21 @@ public class ServerThreads implements AutoCloseable {
     /**
      * Reserves the next slot in the rate limit for connection attempts, and returns its instant.
      *
-     * @param again whether the server's last attempt failed
+     * @param isRetry whether the server's last attempt failed
      */
-    long nextConnectNanos(boolean again) {
+    long nextConnectNanos(boolean isRetry) {
         long now = moments.now().nanos();
-        long step = again ? RETRY_NANOS : CONNECT_NANOS;
-        return (again ? retryNanos : connectNanos).accumulateAndGet(now, (last, at) -> Math.max(last + step, at));
+        long step = isRetry ? RETRY_NANOS : CONNECT_NANOS;
+        return (isRetry ? retryNanos : connectNanos).accumulateAndGet(now, (last, at) -> Math.max(last + step, at));
     }
 
     /**
      * Returns the queue in which a loop waits to log in after it has reached its server.
      *
-     * @param again whether the last attempt failed; retries queue separately, so that hanging servers delay no others
+     * @param isRetry whether the last attempt failed; retries queue separately, so that hanging servers delay no others
      */
-    LoginQueue logins(boolean again) {
-        return again ? retries : logins;
+    LoginQueue logins(boolean isRetry) {
+        return isRetry ? retries : logins;
     }
 
     /**

@@ -12,7 +12,7 @@ public abstract class SqlSession implements ServerSession {
 
     /** One or more SQL queries on the session's connection that produce a result. */
     @FunctionalInterface
-    public interface Question<T> {
+    public interface Query<T> {
         T ask() throws SQLException;
     }
 
@@ -23,7 +23,7 @@ public abstract class SqlSession implements ServerSession {
     protected abstract ServerException failure(SQLException error);
 
     /** Returns whether a failure can only be cured by reconnecting, although the connection is still open. */
-    protected abstract boolean isHopeless(ServerException failure);
+    protected abstract boolean needsReconnect(ServerException failure);
 
     @Override
     public final InetAddress address() {
@@ -43,33 +43,33 @@ public abstract class SqlSession implements ServerSession {
     @Override
     public final boolean ends(ServerSession earlier) throws ServerException {
         // Only a proxy rejects this statement, and a proxy itself ends the queries that its clients leave behind.
-        return !(earlier instanceof SqlSession its) || answered(() -> connection.end(its.connection), refusal -> true);
+        return !(earlier instanceof SqlSession earlierSession)
+                || runQuery(() -> connection.end(earlierSession.connection), refusal -> true);
     }
 
     /**
      * Runs a query, and converts an SQL error into a result with the given function. A broken connection or a statement
      * timeout throws instead, because the state of the server is then unknown.
      */
-    protected final <T> T answered(Question<T> question, Function<ServerException, T> refused) throws ServerException {
-        return answered(question, refused, false);
+    protected final <T> T runQuery(Query<T> query, Function<ServerException, T> refused) throws ServerException {
+        return runQuery(query, refused, false);
     }
 
     /**
-     * Runs a query like {@link #answered(Question, Function)}, but also converts a statement timeout into a result. So
+     * Runs a query like {@link #runQuery(Query, Function)}, but also converts a statement timeout into a result. So
      * one slow metric does not close the connection that the other metrics use.
      */
-    protected final <T> T answeredAlone(Question<T> question, Function<ServerException, T> refused)
-            throws ServerException {
-        return answered(question, refused, true);
+    protected final <T> T runMetricQuery(Query<T> query, Function<ServerException, T> refused) throws ServerException {
+        return runQuery(query, refused, true);
     }
 
-    private <T> T answered(Question<T> question, Function<ServerException, T> refused, boolean isAlone)
+    private <T> T runQuery(Query<T> query, Function<ServerException, T> refused, boolean isAlone)
             throws ServerException {
         try {
-            return question.ask();
+            return query.ask();
         } catch (SQLException error) {
             ServerException failure = failure(error);
-            if (isClosed() || isHopeless(failure) || (failure.kind() == FailureKind.TIMEOUT && !isAlone)) {
+            if (isClosed() || needsReconnect(failure) || (failure.kind() == FailureKind.TIMEOUT && !isAlone)) {
                 throw failure;
             }
             return refused.apply(failure);

@@ -34,7 +34,7 @@ public final class HostWatch {
     private final Events events;
     private final Map<HostMetric, Failing> failing = new HashMap<>();
     /** The replicas whose self-reported lag is in use, instead of a lag computed from positions. */
-    private final Set<HostMetric> believed = new HashSet<>();
+    private final Set<HostMetric> selfReported = new HashSet<>();
 
     /**
      * One metric on one host.
@@ -50,7 +50,7 @@ public final class HostWatch {
      * @param quietNanos for how long after that event a different reason is not published
      */
     private record Failing(long sinceNanos, Failure published, long quietNanos) {
-        boolean hides(Failure failure) {
+        boolean suppresses(Failure failure) {
             boolean isNews =
                     failure.kind() != published.kind() || !failure.detail().equals(published.detail());
             return !isNews || (!failure.kind().isRefusal() && failure.atNanos() - published.atNanos() < quietNanos);
@@ -64,9 +64,9 @@ public final class HostWatch {
     /** Returns the hosts on which a metric is failing, each with the start of the failure in monotonic nanoseconds. */
     Map<InstanceKey, Long> failingSinceNanos(String metric) {
         Map<InstanceKey, Long> since = new HashMap<>();
-        failing.forEach((known, its) -> {
-            if (known.metric().equals(metric)) {
-                since.put(known.host(), its.sinceNanos());
+        failing.forEach((entry, state) -> {
+            if (entry.metric().equals(metric)) {
+                since.put(entry.host(), state.sinceNanos());
             }
         });
         return since;
@@ -74,50 +74,50 @@ public final class HostWatch {
 
     /** Forgets the failures of hosts and metrics that are no longer in the store. */
     void hostsChanged(Collection<InstanceKey> hosts, Set<String> metrics) {
-        failing.keySet().removeIf(known -> !hosts.contains(known.host()) || !metrics.contains(known.metric()));
-        believed.removeIf(known -> !hosts.contains(known.host()) || !metrics.contains(known.metric()));
+        failing.keySet().removeIf(entry -> !hosts.contains(entry.host()) || !metrics.contains(entry.metric()));
+        selfReported.removeIf(entry -> !hosts.contains(entry.host()) || !metrics.contains(entry.metric()));
     }
 
     void accept(StoreKey store, HostMetric host, Reading reading) {
-        Failing known = failing.get(host);
+        Failing entry = failing.get(host);
         switch (reading) {
             case Failure failure
-            when known == null || !known.hides(failure) -> {
+            when entry == null || !entry.suppresses(failure) -> {
                 failing.put(
                         host,
-                        known == null
+                        entry == null
                                 ? new Failing(failure.atNanos(), failure, QUIET.toNanos())
                                 : new Failing(
-                                        known.sinceNanos(),
+                                        entry.sinceNanos(),
                                         failure,
-                                        Math.min(2 * known.quietNanos(), LONGEST_QUIET_NANOS)));
+                                        Math.min(2 * entry.quietNanos(), LONGEST_QUIET_NANOS)));
                 events.publish(new Event.HostFails(store, host.host(), host.metric(), failure.kind(), failure.why()));
             }
             case Value value
-            when known != null -> {
+            when entry != null -> {
                 failing.remove(host);
-                Duration failedFor = Duration.ofNanos(value.atNanos() - known.sinceNanos());
+                Duration failedFor = Duration.ofNanos(value.atNanos() - entry.sinceNanos());
                 events.publish(new Event.HostIsBack(store, host.host(), host.metric(), failedFor));
             }
             case Failure stillFailing -> {}
             case Value stillFine -> {}
         }
         if (reading instanceof Value value) {
-            believe(store, host, value);
+            trackSelfReportedLag(store, host, value);
         }
     }
 
-    private void believe(StoreKey store, HostMetric replica, Value value) {
+    private void trackSelfReportedLag(StoreKey store, HostMetric replica, Value value) {
         if (value.mayJump()) {
-            if (believed.isEmpty()) {
+            if (selfReported.isEmpty()) {
                 LOG.warn(
                         "the lag of {} is what {}; that can be 0 on a slow or dead link, see \"When the primary cannot be"
                                 + " asked\" in the documentation",
                         store,
                         value.note());
             }
-            believed.add(replica);
-        } else if (believed.remove(replica) && believed.isEmpty()) {
+            selfReported.add(replica);
+        } else if (selfReported.remove(replica) && selfReported.isEmpty()) {
             LOG.info("the lag of {} is told by the primary's position again", store);
         }
     }

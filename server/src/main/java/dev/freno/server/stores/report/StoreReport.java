@@ -149,8 +149,8 @@ public record StoreReport(
         StoreSpec spec = state.spec();
         List<Aggregate> aggregates = new ArrayList<>();
         for (MetricSpec metric : spec.metrics()) {
-            List<HostReading> known = hosts.get(aggregates.size());
-            Aggregate latest = Aggregator.aggregate(known, spec.ignore(metric), NEVER_STALE, now.nanos())
+            List<HostReading> readings = hosts.get(aggregates.size());
+            Aggregate latest = Aggregator.aggregate(readings, spec.ignore(metric), NEVER_STALE, now.nanos())
                     .aggregate();
             // Drop the trends, which would extrapolate the lag from the old readings to now.
             aggregates.add(
@@ -184,13 +184,13 @@ public record StoreReport(
      * ignored.
      */
     public List<HostReading> hosts(MetricSpec metric, Moment now) {
-        List<HostReading> known = hosts.get(state.spec().metrics().indexOf(metric));
+        List<HostReading> readings = hosts.get(state.spec().metrics().indexOf(metric));
         long freshness = dormant ? NEVER_STALE : metric.freshnessNanos();
         Set<InstanceKey> ignored =
-                Aggregator.ignored(known, state.spec().ignore(metric), metric.threshold(), freshness, now.nanos());
+                Aggregator.ignored(readings, state.spec().ignore(metric), metric.threshold(), freshness, now.nanos());
         return ignored.isEmpty()
-                ? known
-                : known.stream()
+                ? readings
+                : readings.stream()
                         .map(host -> ignored.contains(host.host()) ? host.withStatus(HostStatus.IGNORED) : host)
                         .toList();
     }
@@ -198,7 +198,7 @@ public record StoreReport(
     /** Returns one host's reading of a metric; null if the metric does not have that host. */
     public @Nullable HostReading host(MetricSpec metric, @Nullable InstanceKey host) {
         return hosts.get(state.spec().metrics().indexOf(metric)).stream()
-                .filter(known -> known.host().equals(host))
+                .filter(reading -> reading.host().equals(host))
                 .findFirst()
                 .orElse(null);
     }

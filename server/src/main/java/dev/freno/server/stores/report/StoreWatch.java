@@ -47,12 +47,12 @@ public final class StoreWatch {
     }
 
     /** Suppresses events until this store replaces the one from before the reload. */
-    public void awaitTurn() {
+    public void suppressEvents() {
         isServed = false;
     }
 
     /** Takes over the failure and refusal tracking of the store from before a reload. Requires both stores' locks. */
-    public void succeed(StoreWatch before) {
+    public void inheritFrom(StoreWatch before) {
         hosts = before.hosts;
         refusals = before.refusals;
         before.isServed = false;
@@ -113,7 +113,7 @@ public final class StoreWatch {
             refusals.observe(config.spec(), verdict.decisive(), leads, now.nanos());
             live.refuses(refusals.refusal());
         }
-        listener.observe(present(verdict.findings()));
+        listener.observe(withoutStaleFindings(verdict.findings()));
     }
 
     /**
@@ -128,7 +128,7 @@ public final class StoreWatch {
     }
 
     /** Returns no findings for a dormant store with stale readings, since staleness is expected there. */
-    private List<Finding> present(List<Finding> findings) {
+    private List<Finding> withoutStaleFindings(List<Finding> findings) {
         return live.isDormant() && findings.stream().anyMatch(finding -> finding.reason() == Reason.STALE)
                 ? List.of()
                 : findings;

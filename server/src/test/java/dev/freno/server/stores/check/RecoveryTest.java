@@ -138,7 +138,7 @@ class RecoveryTest {
         LiveStore before = live;
         live = store(new FreshReadings());
         isHeldAfter(1);
-        live.succeed(before);
+        live.inheritFrom(before);
         assertThat(live.state().recovering()).isTrue();
         assertThat(isHeldAfter(1)).isFalse();
     }

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FilteredGtidDomainsTest {
-    private static final Domains TWO = new Domains(Set.of("2"), false);
-    private static final Domains ONLY_ZERO = new Domains(Set.of("0"), true);
+    private static final GtidDomains TWO = new GtidDomains(Set.of("2"), false);
+    private static final GtidDomains ONLY_ZERO = new GtidDomains(Set.of("0"), true);
 
     private final FilteredGtidDomains unsent = new FilteredGtidDomains();
     private long now;
@@ -20,11 +20,11 @@ class FilteredGtidDomainsTest {
         return new InstanceKey("db" + id, 3306);
     }
 
-    private static Channel from(int id, Domains filtered) {
+    private static Channel from(int id, GtidDomains filtered) {
         return new Channel(new Source(at(id), "" + id, true), filtered);
     }
 
-    private Domains of(int id, String applied, String logged, Channel... channels) {
+    private GtidDomains of(int id, String applied, String logged, Channel... channels) {
         return unsent.of(
                 at(id),
                 "" + id,
@@ -39,38 +39,38 @@ class FilteredGtidDomainsTest {
         assertThat(TWO.or(ONLY_ZERO)).isEqualTo(ONLY_ZERO);
         assertThat(TWO.and(ONLY_ZERO)).isEqualTo(TWO);
         assertThat(ONLY_ZERO.and(TWO)).isEqualTo(TWO);
-        assertThat(ONLY_ZERO.and(TWO.rest())).isEqualTo(new Domains(Set.of("0", "2"), true));
-        assertThat(TWO.or(new Domains(Set.of("3"), false))).isEqualTo(new Domains(Set.of("2", "3"), false));
+        assertThat(ONLY_ZERO.and(TWO.rest())).isEqualTo(new GtidDomains(Set.of("0", "2"), true));
+        assertThat(TWO.or(new GtidDomains(Set.of("3"), false))).isEqualTo(new GtidDomains(Set.of("2", "3"), false));
         assertThat(ONLY_ZERO.contains("0")).isFalse();
         assertThat(ONLY_ZERO.contains("7")).isTrue();
     }
 
     @Test
     void of_noChannels_isNothing() {
-        assertThat(of(2, "0-1-9", "0-1-9")).isEqualTo(Domains.NONE);
+        assertThat(of(2, "0-1-9", "0-1-9")).isEqualTo(GtidDomains.NONE);
     }
 
     @Test
     void of_aChain_isWhatIsLeftOutAnywhereAbove() {
         assertThat(of(2, "0-1-9", "0-1-9", from(1, TWO))).isEqualTo(TWO);
-        assertThat(of(3, "0-1-9", "0-1-9", from(2, Domains.NONE))).isEqualTo(TWO);
-        assertThat(of(4, "0-1-9", "0-1-9", from(3, Domains.NONE))).isEqualTo(TWO);
-        assertThat(of(5, "0-1-9", "0-1-9", from(1, Domains.NONE))).isEqualTo(Domains.NONE);
+        assertThat(of(3, "0-1-9", "0-1-9", from(2, GtidDomains.NONE))).isEqualTo(TWO);
+        assertThat(of(4, "0-1-9", "0-1-9", from(3, GtidDomains.NONE))).isEqualTo(TWO);
+        assertThat(of(5, "0-1-9", "0-1-9", from(1, GtidDomains.NONE))).isEqualTo(GtidDomains.NONE);
     }
 
     /** What was written there before it was left out comes later, and is lag until then. */
     @Test
     void of_whatTheSourceHasLoggedBefore_isNotIn() {
         assertThat(of(2, "0-1-9,2-1-5", "0-1-9,2-1-3", from(1, TWO))).isEqualTo(TWO);
-        assertThat(of(3, "0-1-9,2-1-2", "", from(2, Domains.NONE)).contains("2"))
+        assertThat(of(3, "0-1-9,2-1-2", "", from(2, GtidDomains.NONE)).contains("2"))
                 .isFalse();
-        assertThat(of(3, "0-1-9,2-1-3", "", from(2, Domains.NONE)).contains("2"))
+        assertThat(of(3, "0-1-9,2-1-3", "", from(2, GtidDomains.NONE)).contains("2"))
                 .isTrue();
     }
 
     @Test
     void of_severalSources_isWhatNoneSends() {
-        assertThat(of(3, "", "", from(1, TWO), from(2, Domains.NONE)).contains("2"))
+        assertThat(of(3, "", "", from(1, TWO), from(2, GtidDomains.NONE)).contains("2"))
                 .isFalse();
         assertThat(of(3, "", "", from(1, TWO), from(2, ONLY_ZERO)).contains("2"))
                 .isTrue();
@@ -80,17 +80,17 @@ class FilteredGtidDomainsTest {
     void of_aSourceThatLeadsOrIsSilent_isNothing() {
         assertThat(of(2, "", "", from(1, TWO))).isEqualTo(TWO);
         now = 20_000_000_000L;
-        assertThat(of(3, "", "", from(2, Domains.NONE)).contains("2")).isFalse();
+        assertThat(of(3, "", "", from(2, GtidDomains.NONE)).contains("2")).isFalse();
         assertThat(of(2, "", "", from(1, TWO))).isEqualTo(TWO);
-        assertThat(of(3, "", "", from(2, Domains.NONE)).contains("2")).isTrue();
+        assertThat(of(3, "", "", from(2, GtidDomains.NONE)).contains("2")).isTrue();
         unsent.forget(at(2), "2");
-        assertThat(of(3, "", "", from(2, Domains.NONE)).contains("2")).isFalse();
+        assertThat(of(3, "", "", from(2, GtidDomains.NONE)).contains("2")).isFalse();
     }
 
     /** By the address of its own it is that one; by another one it may be any server with this number. */
     @Test
     void of_aSourceWithACommonNumber_isWhatAllOfThemLeaveOut() {
-        Domains byAnotherAddress = Domains.NONE;
+        GtidDomains byAnotherAddress = GtidDomains.NONE;
         var _ = unsent.of(
                 at(2), "7", List.of(from(1, TWO)), MariaDbPosition.of("", false), MariaDbPosition.of("", false), 0);
         Channel channel = new Channel(new Source(new InstanceKey("vip", 3306), "7", true), byAnotherAddress);
@@ -98,7 +98,7 @@ class FilteredGtidDomainsTest {
         var _ = unsent.of(
                 at(3),
                 "7",
-                List.of(from(1, Domains.NONE)),
+                List.of(from(1, GtidDomains.NONE)),
                 MariaDbPosition.of("", false),
                 MariaDbPosition.of("", false),
                 0);

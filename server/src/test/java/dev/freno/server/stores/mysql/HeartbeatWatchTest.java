@@ -172,7 +172,7 @@ class HeartbeatWatchTest {
         var after = (MySqlSettings.Connecting) settings.connector(Duration.ofSeconds(1), () -> new Moment(0, 0));
         InstanceKey server = new InstanceKey("db", 3306);
         before.heartbeats().put(HEARTBEAT, new ConcurrentHashMap<>(Map.of(server, watch)));
-        after.succeed(before);
+        after.inheritFrom(before);
         HeartbeatWatch known =
                 MySqlSettings.watch(HEARTBEAT, server, after.heartbeats().get(HEARTBEAT));
         assertThat(((Value) read(known)).value()).isZero();

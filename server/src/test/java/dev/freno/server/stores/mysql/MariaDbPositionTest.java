@@ -55,7 +55,7 @@ class MariaDbPositionTest {
     @Test
     void covers_whereADomainIsNeverSent_holdsWithoutIt() {
         MariaDbPosition primary = position("0-1-9,2-1-5;");
-        Domains two = new Domains(Set.of("2"), false);
+        GtidDomains two = new GtidDomains(Set.of("2"), false);
         assertThat(position("0-1-9;").covers(primary)).isFalse();
         assertThat(position("0-1-9;").lacking(two).covers(primary)).isTrue();
         assertThat(position("0-1-8;").lacking(two).covers(primary)).isFalse();
@@ -66,7 +66,7 @@ class MariaDbPositionTest {
     /** A server that stands still while only such a domain is written to was taken for one of another history. */
     @Test
     void needs_whatIsWrittenToADomainThatIsNeverSent_isFalse() {
-        MariaDbPosition applied = position("0-1-9;").lacking(new Domains(Set.of("2"), false));
+        MariaDbPosition applied = position("0-1-9;").lacking(new GtidDomains(Set.of("2"), false));
         MariaDbPosition from = position("0-1-9,2-1-5;");
         assertThat(applied.needs(from, position("0-1-9,2-1-6;"))).isFalse();
         assertThat(applied.needs(from, position("0-1-10,2-1-6;"))).isTrue();

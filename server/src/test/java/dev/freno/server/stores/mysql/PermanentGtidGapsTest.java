@@ -45,7 +45,7 @@ class PermanentGtidGapsTest {
         assertThat(lacking("B", "A:1-7:9", byFile("A", 900)))
                 .as("nothing is known")
                 .isEmpty();
-        assertThat(gaps.needsLogOf("A", now)).isTrue();
+        assertThat(gaps.needsBinlogCoordinates("A", now)).isTrue();
         logEnds("A", "A:1-9", 900, true);
     }
 

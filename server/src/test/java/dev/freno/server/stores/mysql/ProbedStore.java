@@ -97,7 +97,7 @@ final class ProbedStore implements AutoCloseable {
         store = new RunningStore(
                 config,
                 live,
-                new RunningStore.Parts(
+                new RunningStore.Services(
                         threads,
                         new CountingObserver(),
                         new HostCheckMeters(),

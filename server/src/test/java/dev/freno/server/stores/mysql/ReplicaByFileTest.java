@@ -111,12 +111,14 @@ class ReplicaByFileTest {
                 });
                 ServerSession source = connector.connect(first.key());
                 ServerSession follower = connector.connect(second.key())) {
-            Position behind = Objects.requireNonNull(follower.look().applied());
-            Position latest = Objects.requireNonNull(source.written().position());
+            Position behind =
+                    Objects.requireNonNull(follower.readReplicationState().applied());
+            Position latest = Objects.requireNonNull(source.readLatestWrite().position());
             assertThat(behind.isComparableWith(latest)).as(situation).isTrue();
             assertThat(behind.covers(latest)).as(situation).isFalse();
             offset[0] = "9000";
-            assertThat(Objects.requireNonNull(follower.look().applied()).covers(latest))
+            assertThat(Objects.requireNonNull(follower.readReplicationState().applied())
+                            .covers(latest))
                     .as(situation)
                     .isTrue();
         }

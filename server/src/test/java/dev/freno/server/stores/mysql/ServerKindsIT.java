@@ -168,8 +168,9 @@ class ServerKindsIT {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.4.2", primary);
                 ServerSession session = settings.connector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
-            assertThat(session.written().position()).isNotNull();
-            Position applied = Objects.requireNonNull(session.look().applied());
+            assertThat(session.readLatestWrite().position()).isNotNull();
+            Position applied =
+                    Objects.requireNonNull(session.readReplicationState().applied());
             assertThat(applied.isComparableWith(GtidSet.ofMySql(counted + ":1-9", false)))
                     .isFalse();
         }
@@ -204,9 +205,9 @@ class ServerKindsIT {
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of(version, replica);
                 ServerSession session = settings.connector(Duration.ofSeconds(10), ProbedStore.MOMENTS)
                         .connect(server.key())) {
-            assertThat(session.look().sources()).hasSize(1);
+            assertThat(session.readReplicationState().sources()).hasSize(1);
             isPromoted.set(true);
-            assertThat(session.look().sources()).isEmpty();
+            assertThat(session.readReplicationState().sources()).isEmpty();
         }
     }
 
@@ -473,14 +474,14 @@ class ServerKindsIT {
                 "wsrep_ready", galera("2", "db1:3306,db2:3306")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("8.0.36-28.1", node);
                 ServerSession session = asking(server)) {
-            ServerState state = session.look();
+            ServerState state = session.readReplicationState();
             assertThat(state.sources())
                     .extracting(source -> source.address().host())
                     .containsExactly("db1", "db2", "outside");
             assertThat(state.view()).isEqualTo(new ServerState.View(2));
             Position applied = Objects.requireNonNull(state.applied());
-            assertThat(applied.covers(new WriteSets("aaaa-bbbb", 7))).isTrue();
-            assertThat(applied.covers(new WriteSets("aaaa-bbbb", 8))).isFalse();
+            assertThat(applied.covers(new GaleraPosition("aaaa-bbbb", 7))).isTrue();
+            assertThat(applied.covers(new GaleraPosition("aaaa-bbbb", 8))).isFalse();
             assertThat(applied.covers(GtidSet.ofMySql("u9:1-9", false))).isTrue();
             assertThat(applied.covers(GtidSet.ofMySql("u9:1-10", false))).isFalse();
         }
@@ -496,7 +497,7 @@ class ServerKindsIT {
                 "@@global.read_only", row(List.of("r"), variable)));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("11.4.5-MariaDB", node);
                 ServerSession session = asking(server)) {
-            assertThat(session.written().readOnly()).isEqualTo(expected);
+            assertThat(session.readLatestWrite().readOnly()).isEqualTo(expected);
         }
     }
 
@@ -511,8 +512,8 @@ class ServerKindsIT {
                         Arrays.asList("db2", "3306", "u2", null, "ONLINE")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("5.7.44-log", member);
                 ServerSession session = asking(server)) {
-            assertThat(session.look().sources()).hasSize(sources);
-            assertThat(session.look().refusal()).isNull();
+            assertThat(session.readReplicationState().sources()).hasSize(sources);
+            assertThat(session.readReplicationState().refusal()).isNull();
         }
     }
 
@@ -522,7 +523,7 @@ class ServerKindsIT {
         Function<String, Answer> member = memberOfMySql57("", List.of(Arrays.asList("", null, "", null, "OFFLINE")));
         try (ScriptedMySqlServer server = ScriptedMySqlServer.of("5.7.44-log", member);
                 ServerSession session = asking(server)) {
-            assertThat(session.look().note()).asString().isEqualTo("its state in the group is OFFLINE");
+            assertThat(session.readReplicationState().note()).asString().isEqualTo("its state in the group is OFFLINE");
         }
     }
 
@@ -557,10 +558,10 @@ class ServerKindsIT {
         MovableMoments moments = new MovableMoments();
         try (ScriptedMySqlServer first = ScriptedMySqlServer.of("8.4.2", server);
                 ServerSession session = asking(first, moments)) {
-            assertThat(session.look().sources()).isEmpty();
+            assertThat(session.readReplicationState().sources()).isEmpty();
             group.set("g");
             moments.move(Duration.ofSeconds(1));
-            assertThat(session.look().sources()).hasSize(1);
+            assertThat(session.readReplicationState().sources()).hasSize(1);
         }
     }
 

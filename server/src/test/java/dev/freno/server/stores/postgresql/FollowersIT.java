@@ -38,7 +38,7 @@ class FollowersIT {
     private static SqlConnection monitor;
     private static SqlConnection plain;
 
-    private final Followers followers = new Followers(10e9, () -> new Moment(System.nanoTime(), 0));
+    private final WalConsumers followers = new WalConsumers(10e9, () -> new Moment(System.nanoTime(), 0));
 
     @BeforeAll
     static void start() throws ServerException {

@@ -26,7 +26,7 @@ class FollowersTest {
     private static final long NOON = Duration.ofHours(12).toMillis();
     private static final String ROOM = "3000000000";
 
-    private final Followers followers = new Followers(10e9, () -> new Moment(START, NOON));
+    private final WalConsumers followers = new WalConsumers(10e9, () -> new Moment(START, NOON));
 
     private static Table rows(@Nullable Object... cells) {
         List<@Nullable Object[]> rows = new ArrayList<>();
@@ -157,7 +157,7 @@ class FollowersTest {
         var after = (PostgresSettings.Connecting) settings.connector(Duration.ofSeconds(1), moments);
         Table slot = rows("orders", "f", "reserved", "1000000000", ROOM, "0", null, "0/1");
         before.followers("7").slots(slot, START);
-        after.succeed(before);
+        after.inheritFrom(before);
         long later = START + Duration.ofMinutes(11).toNanos();
         assertThat(after.followers("7").slots(slot, later).values())
                 .singleElement()

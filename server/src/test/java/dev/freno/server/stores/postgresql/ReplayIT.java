@@ -69,11 +69,12 @@ class ReplayIT {
     }
 
     private static void awaitNote(String note) {
-        var _ = eventually(note, LIMIT, () -> String.valueOf(look().note()), latest -> latest.contains(note));
+        var _ = eventually(
+                note, LIMIT, () -> String.valueOf(readReplicationState().note()), latest -> latest.contains(note));
     }
 
-    private static ServerState look() {
-        return answer(() -> standby.look());
+    private static ServerState readReplicationState() {
+        return answer(() -> standby.readReplicationState());
     }
 
     private static double endedQueries() {
@@ -162,7 +163,7 @@ class ReplayIT {
                     LIMIT,
                     () -> {
                         for (int i = 0; i < 100; i++) {
-                            refusals.add(String.valueOf(look().refusal()));
+                            refusals.add(String.valueOf(readReplicationState().refusal()));
                         }
                         return endedQueries();
                     },

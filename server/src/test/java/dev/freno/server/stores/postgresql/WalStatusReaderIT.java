@@ -84,7 +84,7 @@ class WalStatusReaderIT {
     }
 
     private static LatestWrite written(PostgresServer server) throws ServerException {
-        return Objects.requireNonNull(server.look().written());
+        return Objects.requireNonNull(server.readReplicationState().written());
     }
 
     /**
@@ -130,7 +130,7 @@ class WalStatusReaderIT {
     void look_whereFrenosAccountHidesWhatTheServerHas_saysThat() throws ServerException {
         change("alter system set " + SETTING + " = on", "alter role freno set " + SETTING + " = on");
         try (PostgresServer server = connect("shop")) {
-            assertThat(server.look().note())
+            assertThat(server.readReplicationState().note())
                     .asString()
                     .isEqualTo("its " + SETTING + " is hidden by that of freno's account or database");
         }
@@ -148,7 +148,7 @@ class WalStatusReaderIT {
                     "select pg_reload_conf()");
             eventually("that the connection is given up", () -> {
                 try {
-                    server.look();
+                    server.readReplicationState();
                     return false;
                 } catch (ServerException past) {
                     return past.kind() == FailureKind.QUERY;
@@ -212,7 +212,7 @@ class WalStatusReaderIT {
     void look_withoutTheDatabaseOfJobs_namesThoseThatAreReadOnly() throws ServerException {
         change("alter database shop set " + SETTING + " = on");
         try (PostgresServer server = connect("postgres")) {
-            assertThat(server.look().note()).asString().isEqualTo("read-only databases: shop");
+            assertThat(server.readReplicationState().note()).asString().isEqualTo("read-only databases: shop");
         }
     }
 }

@@ -77,7 +77,7 @@ class ServerThreadsTest {
                 public void run() {
                     begun.countDown();
                     awaitQuietly(begun);
-                    if (threads.isMisplaced(false)) {
+                    if (threads.needsOtherThreadKind(false)) {
                         threads.start("server", this);
                     } else {
                         virtual.add(Thread.currentThread().isVirtual());
@@ -102,7 +102,7 @@ class ServerThreadsTest {
             Runnable primary = new Runnable() {
                 @Override
                 public void run() {
-                    if (threads.isMisplaced(true)) {
+                    if (threads.needsOtherThreadKind(true)) {
                         threads.start("primary", true, this);
                     } else {
                         virtual.complete(Thread.currentThread().isVirtual());

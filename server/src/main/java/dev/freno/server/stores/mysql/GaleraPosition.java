@@ -9,16 +9,16 @@ import dev.freno.core.position.Position;
  * @param cluster the node's {@code wsrep_cluster_state_uuid}
  * @param last the node's {@code wsrep_last_committed}
  */
-record WriteSets(String cluster, long last) implements Position {
+record GaleraPosition(String cluster, long last) implements Position {
     @Override
     public boolean covers(Position other) {
-        return other instanceof WriteSets sets && cluster.equals(sets.cluster) && last >= sets.last;
+        return other instanceof GaleraPosition sets && cluster.equals(sets.cluster) && last >= sets.last;
     }
 
     /** Positions are comparable only within one Galera cluster, because each cluster numbers its own write sets. */
     @Override
     public boolean isComparableWith(Position primary) {
-        return primary instanceof WriteSets sets && cluster.equals(sets.cluster);
+        return primary instanceof GaleraPosition sets && cluster.equals(sets.cluster);
     }
 
     @Override

@@ -7,7 +7,7 @@ import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moments;
 import dev.freno.server.net.MySqlConnection;
 import dev.freno.server.net.MySqlFailure;
-import dev.freno.server.stores.probe.SqlSession.Question;
+import dev.freno.server.stores.probe.SqlSession.Query;
 import dev.freno.server.stores.topology.LatestWrite;
 import dev.freno.server.stores.topology.ServerState;
 import java.sql.SQLException;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the replication sources and the position of a MySQL or MariaDB server. One instance per connection. */
-final class Replication {
+final class ReplicationReader {
     /** How often the full replication status is read. In between, only the position is read. */
     private static final Duration WHOLE = Duration.ofSeconds(1);
 
@@ -51,7 +51,7 @@ final class Replication {
     private @Nullable ServerState state;
     private long wholeNanos;
     /** The query that reads only the server's position; null if each probe must read the full replication status. */
-    private @Nullable Question<Position> positionAlone;
+    private @Nullable Query<Position> positionAlone;
 
     /**
      * Creates the reader for one connection.
@@ -60,7 +60,7 @@ final class Replication {
      * @param unsent the filtered GTID domains of all servers of the store
      * @param isPrimaryConfigured whether {@code Primary} is configured, so that the replication status is optional
      */
-    Replication(
+    ReplicationReader(
             InstanceKey address,
             MySqlConnection connection,
             ServerDialect dialect,
@@ -83,13 +83,13 @@ final class Replication {
      */
     ClusterKind cluster() throws SQLException {
         long now = moments.now().nanos();
-        ClusterKind known = cluster;
-        if (known == null || (known == ClusterKind.NONE && now - clusterNanos >= WHOLE.toNanos())) {
-            known = ClusterKind.ask(connection);
-            cluster = known;
+        ClusterKind cached = cluster;
+        if (cached == null || (cached == ClusterKind.NONE && now - clusterNanos >= WHOLE.toNanos())) {
+            cached = ClusterKind.ask(connection);
+            cluster = cached;
             clusterNanos = now;
         }
-        return known;
+        return cached;
     }
 
     /**
@@ -98,17 +98,17 @@ final class Replication {
      */
     ServerState state() throws SQLException {
         long now = moments.now().nanos();
-        ServerState known = state;
-        Question<Position> asked = positionAlone;
-        if (known != null && asked != null && now - wholeNanos < WHOLE.toNanos()) {
-            Position latest = asked.ask();
-            Position before = known.applied();
+        ServerState cached = state;
+        Query<Position> positionQuery = positionAlone;
+        if (cached != null && positionQuery != null && now - wholeNanos < WHOLE.toNanos()) {
+            Position latest = positionQuery.ask();
+            Position before = cached.applied();
             if (before != null && latest.writtenBy(dialect.id()).equals(before.writtenBy(dialect.id()))) {
-                return known.at(latest);
+                return cached.at(latest);
             }
         }
         positionAlone = null;
-        ServerState latest = wholeState();
+        ServerState latest = readFullState();
         state = latest;
         wholeNanos = now;
         return latest;
@@ -127,7 +127,7 @@ final class Replication {
         return sources.stream().map(ServerState.Source::address).collect(Collectors.toUnmodifiableSet());
     }
 
-    private ServerState wholeState() throws SQLException {
+    private ServerState readFullState() throws SQLException {
         dialect.readId();
         String id = dialect.id();
         ReplicationStatus status;
@@ -135,8 +135,9 @@ final class Replication {
             status = dialect.status();
         } catch (SQLException refused) {
             // If the primary is configured, the GTID position is enough, and reading it needs no privilege.
-            Position applied =
-                    isPrimaryConfigured && MySqlFailure.of(refused).kind() == FailureKind.AUTH ? gtids() : null;
+            Position applied = isPrimaryConfigured && MySqlFailure.of(refused).kind() == FailureKind.AUTH
+                    ? readGtidPosition()
+                    : null;
             if (applied == null) {
                 throw refused;
             }
@@ -165,16 +166,17 @@ final class Replication {
     }
 
     /** Reads the server's GTID position, which needs no privilege; null if the server does not use GTIDs. */
-    private @Nullable Position gtids() throws SQLException {
+    private @Nullable Position readGtidPosition() throws SQLException {
         boolean isMariaDb = dialect.isMariaDb();
         if (!isMariaDb && !hasGtids()) {
             return null;
         }
         String sql = isMariaDb ? MARIADB_APPLIED : EXECUTED;
         BiFunction<String, Boolean, Position> parser = isMariaDb ? MariaDbPosition::of : GtidSet::ofMySql;
-        Question<Position> asked = () -> positions.parse(connection.query(sql).firstText(0), false, parser);
-        positionAlone = asked;
-        return asked.ask();
+        Query<Position> positionQuery =
+                () -> positions.parse(connection.query(sql).firstText(0), false, parser);
+        positionAlone = positionQuery;
+        return positionQuery.ask();
     }
 
     private boolean hasGtids() throws SQLException {
@@ -183,7 +185,7 @@ final class Replication {
 
     private ServerState mariaDbReplica(String id, ReplicationStatus status) throws SQLException {
         boolean isByFile = status.text("Using_Gtid").equalsIgnoreCase("No");
-        boolean choosesDomains = status.choosesDomains();
+        boolean choosesDomains = status.filtersDomainsPerChannel();
         if (choosesDomains && !status.isRunning()) {
             // gtid_slave_pos is unreliable here: a running channel that filters a domain records its GTIDs as applied.
             return new ServerState(
@@ -197,7 +199,7 @@ final class Replication {
         }
         BiFunction<String, Boolean, Position> parser = choosesDomains ? MariaDbPosition::ofLog : MariaDbPosition::of;
         MariaDbPosition applied = (MariaDbPosition) positions.parse(text, isByFile, parser);
-        Domains lacking = unsent.of(
+        GtidDomains lacking = unsent.of(
                 address,
                 id,
                 status.filtered(),
@@ -242,7 +244,7 @@ final class Replication {
     /** Records the end of a MySQL server's binary log, if a replica needs it to find permanent GTID gaps. */
     private void reportLogEnd(String id, boolean followsNobody) throws SQLException {
         long now = moments.now().nanos();
-        if (dialect.isMariaDb() || !gaps.needsLogOf(id, now)) {
+        if (dialect.isMariaDb() || !gaps.needsBinlogCoordinates(id, now)) {
             return;
         }
         // Read the GTID set first, so that all of its transactions lie before the coordinates.
@@ -296,7 +298,8 @@ final class Replication {
             return new LatestWrite(dialect.logEnd(), isReadOnly);
         }
         GtidSet executed = (GtidSet) positions.parse(gtids, false, GtidSet::ofMySql);
-        boolean isFollowedByFile = gaps.needsLogOf(dialect.id(), moments.now().nanos());
+        boolean isFollowedByFile =
+                gaps.needsBinlogCoordinates(dialect.id(), moments.now().nanos());
         return new LatestWrite(isFollowedByFile ? executed.at(logEnd()) : executed, isReadOnly);
     }
 }

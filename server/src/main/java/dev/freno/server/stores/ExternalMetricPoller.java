@@ -35,39 +35,43 @@ import org.slf4j.LoggerFactory;
  * Polls an external metric of a store on its own thread, from Prometheus or from any URL that returns a number in JSON.
  * Missing data is a failure, never zero.
  */
-final class Signal implements Runnable {
+final class ExternalMetricPoller implements Runnable {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final int MAX_BODY_BYTES = 1 << 20;
     private static final int MAX_QUOTED = 200;
-    private static final Logger LOG = LoggerFactory.getLogger(Signal.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ExternalMetricPoller.class);
 
     private final SignalSettings settings;
     private final HttpFetcher fetcher;
     private final Moments moments;
-    private final Consumer<Map<InstanceKey, Reading>> told;
+    private final Consumer<Map<InstanceKey, Reading>> listener;
     private volatile boolean isOpen = true;
 
-    /** @param told receives the reading of each series, by the name of the series */
-    Signal(SignalSettings settings, HttpFetcher fetcher, Moments moments, Consumer<Map<InstanceKey, Reading>> told) {
+    /** @param listener receives the reading of each series, by the name of the series */
+    ExternalMetricPoller(
+            SignalSettings settings,
+            HttpFetcher fetcher,
+            Moments moments,
+            Consumer<Map<InstanceKey, Reading>> listener) {
         this.settings = settings;
         this.fetcher = fetcher;
         this.moments = moments;
-        this.told = told;
+        this.listener = listener;
     }
 
     /**
      * Starts a poller for each external metric of a store. The callback receives the metric's index and its readings.
      */
-    static List<Signal> startAll(
-            StoreConfig store, RunningStore.Parts parts, BiConsumer<Integer, Map<InstanceKey, Reading>> readings) {
-        List<Signal> started = new ArrayList<>();
+    static List<ExternalMetricPoller> startAll(
+            StoreConfig store, RunningStore.Services parts, BiConsumer<Integer, Map<InstanceKey, Reading>> readings) {
+        List<ExternalMetricPoller> started = new ArrayList<>();
         List<MetricSpec> metrics = store.spec().metrics();
         for (int i = store.databaseMetrics().size(); i < metrics.size(); i++) {
             int metric = i;
             SignalSettings settings =
                     Objects.requireNonNull(store.signals().get(metrics.get(i).name()));
-            Signal signal =
-                    new Signal(settings, parts.fetcher(), parts.moments(), latest -> readings.accept(metric, latest));
+            ExternalMetricPoller signal = new ExternalMetricPoller(
+                    settings, parts.fetcher(), parts.moments(), latest -> readings.accept(metric, latest));
             parts.threads().start("freno-ask " + settings.server(), signal);
             started.add(signal);
         }
@@ -79,10 +83,10 @@ final class Signal implements Runnable {
         while (isOpen) {
             long askedNanos = moments.now().nanos();
             try {
-                told.accept(ask(askedNanos));
+                listener.accept(fetchReadings(askedNanos));
             } catch (RuntimeException | Error bug) {
                 LOG.error("asking {} failed", settings, bug);
-                told.accept(none(FailureKind.QUERY, "unexpected: " + bug, askedNanos));
+                listener.accept(failedReadings(FailureKind.QUERY, "unexpected: " + bug, askedNanos));
             }
             LockSupport.parkNanos(
                     this,
@@ -94,7 +98,7 @@ final class Signal implements Runnable {
         isOpen = false;
     }
 
-    private Map<InstanceKey, Reading> ask(long askedNanos) {
+    private Map<InstanceKey, Reading> fetchReadings(long askedNanos) {
         try {
             Page page = HttpFetcher.await(fetcher.get(settings.url(), headers(), DEADLINE, MAX_BODY_BYTES)
                     .toCompletionStage()
@@ -103,19 +107,19 @@ final class Signal implements Runnable {
             if (!isFine) {
                 String text = page.body()
                         .getString(0, Math.min(MAX_QUOTED, page.body().length()));
-                return none(FailureKind.QUERY, "status " + page.status() + ": " + text, askedNanos);
+                return failedReadings(FailureKind.QUERY, "status " + page.status() + ": " + text, askedNanos);
             }
             Object answer = Fields.value(page.body().getBytes());
             if (answer == null) {
-                return none(FailureKind.NO_DATA, "an empty answer", askedNanos);
+                return failedReadings(FailureKind.NO_DATA, "an empty answer", askedNanos);
             }
             return settings.value() == null
-                    ? series(answer instanceof Fields fields ? fields.fields("data") : new Fields(), askedNanos)
-                    : Map.of(settings.server(), reading(at(answer, settings.value()), askedNanos));
+                    ? readSeries(answer instanceof Fields fields ? fields.fields("data") : new Fields(), askedNanos)
+                    : Map.of(settings.server(), reading(valueAt(answer, settings.value()), askedNanos));
         } catch (FetchException failed) {
-            return none(FailureKind.CONNECT, String.valueOf(failed.getMessage()), askedNanos);
+            return failedReadings(FailureKind.CONNECT, String.valueOf(failed.getMessage()), askedNanos);
         } catch (IOException broken) {
-            return none(
+            return failedReadings(
                     FailureKind.PARSE,
                     String.valueOf(ForeignJson.refused(broken).getMessage()),
                     askedNanos);
@@ -127,31 +131,31 @@ final class Signal implements Runnable {
         return token.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + token);
     }
 
-    private Map<InstanceKey, Reading> none(FailureKind kind, String detail, long askedNanos) {
+    private Map<InstanceKey, Reading> failedReadings(FailureKind kind, String detail, long askedNanos) {
         return Map.of(settings.server(), new Failure(kind, detail, askedNanos));
     }
 
     /** Converts a Prometheus query result into readings. If several series have the same name, the worst one counts. */
-    private Map<InstanceKey, Reading> series(Fields data, long askedNanos) {
+    private Map<InstanceKey, Reading> readSeries(Fields data, long askedNanos) {
         List<?> result = data.list("result");
         String type = data.text("resultType");
         if (type.equals("scalar")) {
-            return Map.of(settings.server(), reading(at(result, "/1"), askedNanos));
+            return Map.of(settings.server(), reading(valueAt(result, "/1"), askedNanos));
         }
         if (!type.equals("vector")) {
-            return none(
+            return failedReadings(
                     FailureKind.PARSE, "the query gives neither a vector nor a scalar, but '" + type + "'", askedNanos);
         }
         if (result.size() < settings.minSeries()) {
-            return none(
+            return failedReadings(
                     FailureKind.NO_DATA,
                     result.size() + " series, where there have to be " + settings.minSeries() + " at least",
                     askedNanos);
         }
         Map<InstanceKey, Reading> readings = new HashMap<>();
         for (Object series : result) {
-            InstanceKey name = at(series, "/metric") instanceof Fields labels ? name(labels) : settings.server();
-            readings.merge(name, reading(at(series, "/value/1"), askedNanos), Signal::worse);
+            InstanceKey name = valueAt(series, "/metric") instanceof Fields labels ? name(labels) : settings.server();
+            readings.merge(name, reading(valueAt(series, "/value/1"), askedNanos), ExternalMetricPoller::worse);
         }
         return readings;
     }
@@ -179,7 +183,7 @@ final class Signal implements Runnable {
     }
 
     /** Returns the value at a JSON pointer; null if the document has no such value. */
-    private static @Nullable Object at(@Nullable Object document, String pointer) {
+    private static @Nullable Object valueAt(@Nullable Object document, String pointer) {
         Object found = document;
         for (JsonPointer rest = JsonPointer.compile(pointer); !rest.matches(); rest = rest.tail()) {
             int index = rest.getMatchingIndex();

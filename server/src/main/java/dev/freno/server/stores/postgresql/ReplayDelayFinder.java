@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Finds out why WAL replay on a standby is delayed. Most causes are visible only with {@code pg_monitor}. One instance
  * per connection.
  */
-final class Replay {
+final class ReplayDelayFinder {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /**
@@ -46,7 +46,7 @@ final class Replay {
 
     private @Nullable Note holdUp;
 
-    Replay(SqlConnection connection, Moments moments) {
+    ReplayDelayFinder(SqlConnection connection, Moments moments) {
         this.connection = connection;
         this.moments = moments;
     }
@@ -56,10 +56,10 @@ final class Replay {
      *
      * @param isConnected whether the standby has a running WAL receiver
      */
-    @Nullable Note holdUp(boolean isConnected) throws SQLException {
+    @Nullable Note findDelayCause(boolean isConnected) throws SQLException {
         long now = moments.now().nanos();
         if (lookedNanos == 0 || now - lookedNanos > PAUSE.toNanos()) {
-            Note wait = waitsFor();
+            Note wait = readStartupWait();
             holdUp = wait != null || isConnected
                     ? wait
                     : "t".equals(connection.query(FROM_ARCHIVE).rows().getFirst()[0])
@@ -70,7 +70,7 @@ final class Replay {
         return holdUp;
     }
 
-    private @Nullable Note waitsFor() throws SQLException {
+    private @Nullable Note readStartupWait() throws SQLException {
         List<@Nullable Object[]> rows = connection.query(WAIT).rows();
         if (rows.isEmpty()) {
             return null;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * standbys. It remembers since when each has made no progress, which the server does not report. Thread-safe, because
  * another server's thread uses it after a failover.
  */
-final class Followers {
+final class WalConsumers {
     /**
      * A slot whose consumer has confirmed nothing for this long counts as abandoned, and stops blocking jobs. A restart
      * takes only seconds, so further throttling would not help.
@@ -159,7 +159,7 @@ final class Followers {
     private record Progress(String confirmed, long atNanos, double kept) {}
 
     /** @param usualRoom the bytes of WAL that a slot may retain if {@code max_slot_wal_keep_size} sets no limit */
-    Followers(double usualRoom, Moments moments) {
+    WalConsumers(double usualRoom, Moments moments) {
         this.usualRoom = usualRoom;
         this.standbys = new Standbys(moments);
         this.moments = moments;
@@ -170,8 +170,8 @@ final class Followers {
     }
 
     /** Inherits the progress of the consumers from before a reload. */
-    synchronized void succeed(Followers before) {
-        standbys.succeed(before.standbys);
+    synchronized void inheritFrom(WalConsumers before) {
+        standbys.inheritFrom(before.standbys);
         synchronized (before) {
             progress.putAll(before.progress);
             archived = before.archived;
@@ -185,26 +185,26 @@ final class Followers {
      * the slot.
      */
     Map<InstanceKey, Follower> slots(SqlConnection primary, long askedNanos) throws SQLException {
-        Table told = primary.query(SLOTS, Integer.MAX_VALUE);
+        Table result = primary.query(SLOTS, Integer.MAX_VALUE);
         // Only logical slots have a confirmed_flush_lsn.
-        if (told.rows().stream().anyMatch(slot -> "t".equals(slot[1]) && slot[5] != null)) {
-            restartPoints.write(primary, told.rows().stream().anyMatch(Followers::keepsWhatIsRead));
+        if (result.rows().stream().anyMatch(slot -> "t".equals(slot[1]) && slot[5] != null)) {
+            restartPoints.write(primary, result.rows().stream().anyMatch(WalConsumers::retainsConfirmedWal));
         }
-        return slots(told, askedNanos);
+        return slots(result, askedNanos);
     }
 
     /** Returns whether a slot retains much WAL although its connected consumer has confirmed nearly all of it. */
-    private static boolean keepsWhatIsRead(@Nullable Object[] slot) {
+    private static boolean retainsConfirmedWal(@Nullable Object[] slot) {
         double unread = number(slot[5]);
         return "t".equals(slot[1]) && unread <= FEW_BYTES && number(slot[3]) - unread > FEW_BYTES;
     }
 
-    synchronized Map<InstanceKey, Follower> slots(Table told, long askedNanos) {
+    synchronized Map<InstanceKey, Follower> slots(Table result, long askedNanos) {
         Map<InstanceKey, Follower> slots = new HashMap<>();
-        for (@Nullable Object[] slot : told.rows()) {
-            slots.put(named("slot." + slot[0]), slot(slot, askedNanos));
+        for (@Nullable Object[] slot : result.rows()) {
+            slots.put(consumerKey("slot." + slot[0]), slot(slot, askedNanos));
         }
-        progress.keySet().removeIf(name -> !slots.containsKey(named("slot." + name)));
+        progress.keySet().removeIf(name -> !slots.containsKey(consumerKey("slot." + name)));
         return slots;
     }
 
@@ -275,29 +275,30 @@ final class Followers {
 
     /** Reads the bytes of WAL that are waiting to be archived. */
     Map<InstanceKey, Follower> archiver(SqlConnection primary, long askedNanos) throws SQLException {
-        @Nullable Object[] told = primary.query(MAY_LIST).rows().getFirst();
-        if ("t".equals(told[1])) {
+        @Nullable Object[] result = primary.query(MAY_LIST).rows().getFirst();
+        if ("t".equals(result[1])) {
             String note = "archive_mode is on, but there is no archive_command: the log fills the disk";
             return Map.of(
-                    named("archiver"),
+                    consumerKey("archiver"),
                     new Follower(new Value(0, askedNanos, false, new Note(note, Cause.ARCHIVE_FAILS)), true));
         }
-        boolean mayList = "t".equals(told[0]);
+        boolean mayList = "t".equals(result[0]);
         return archiver(primary.query(mayList ? ARCHIVER : ARCHIVER_BY_NAME), askedNanos);
     }
 
-    synchronized Map<InstanceKey, Follower> archiver(Table told, long askedNanos) {
-        if (told.rowCount() == 0) {
+    synchronized Map<InstanceKey, Follower> archiver(Table result, long askedNanos) {
+        if (result.rowCount() == 0) {
             return Map.of();
         }
-        @Nullable Object[] archiver = told.rows().getFirst();
+        @Nullable Object[] archiver = result.rows().getFirst();
         double waiting = number(archiver[0]);
         boolean isFailing = "t".equals(archiver[1]);
         if (archiver.length > 2) {
             if (isFailing && Double.isNaN(waiting) && Double.isNaN(archived)) {
                 String why = "its command fails, and only a member of pg_monitor sees how much waits";
                 return Map.of(
-                        named("archiver"), new Follower(new Failure(FailureKind.NO_DATA, why, askedNanos), false));
+                        consumerKey("archiver"),
+                        new Follower(new Failure(FailureKind.NO_DATA, why, askedNanos), false));
             }
             double written = number(archiver[2]);
             // If the server gives no estimate, use the last known archive position.
@@ -308,7 +309,7 @@ final class Followers {
         Note note = new Note(
                 "has " + size(waiting) + " to archive" + (isFailing ? "; its command fails" : ""),
                 isFailing ? Cause.ARCHIVE_FAILS : null);
-        return Map.of(named("archiver"), new Follower(new Value(waiting, askedNanos, false, note), false));
+        return Map.of(consumerKey("archiver"), new Follower(new Value(waiting, askedNanos, false, note), false));
     }
 
     /** Reads for how many seconds the oldest snapshot has held back vacuum, with a note that names its holder. */
@@ -317,12 +318,12 @@ final class Followers {
         return snapshot(isAny ? primary.query(SNAPSHOT) : Table.EMPTY, askedNanos);
     }
 
-    synchronized Map<InstanceKey, Follower> snapshot(Table told, long askedNanos) {
-        if (told.rowCount() == 0) {
+    synchronized Map<InstanceKey, Follower> snapshot(Table result, long askedNanos) {
+        if (result.rowCount() == 0) {
             holder = "";
             return Map.of();
         }
-        @Nullable Object[] row = told.rows().getFirst();
+        @Nullable Object[] row = result.rows().getFirst();
         String who = String.valueOf(row[0]);
         // Slots and standbys with hot_standby_feedback always hold an xmin, so measure how long the same xmin is held.
         String latest = who + " " + row[2];
@@ -333,13 +334,13 @@ final class Followers {
         double since = number(row[1]);
         double seconds = Math.max(0, Double.isNaN(since) ? (askedNanos - holderSinceNanos) / NANOS : since);
         return Map.of(
-                named("snapshot"),
+                consumerKey("snapshot"),
                 new Follower(
                         new Value(seconds, askedNanos, false, Note.of("keeps old rows from being cleaned: " + who)),
                         false));
     }
 
-    private static InstanceKey named(String name) {
+    private static InstanceKey consumerKey(String name) {
         return new InstanceKey(name, InstanceKey.NO_PORT);
     }
 

@@ -8,10 +8,10 @@ import java.util.Set;
  *
  * @param isRest whether the set contains all domains except the named ones
  */
-record Domains(Set<String> named, boolean isRest) {
-    static final Domains NONE = new Domains(Set.of(), false);
+record GtidDomains(Set<String> named, boolean isRest) {
+    static final GtidDomains NONE = new GtidDomains(Set.of(), false);
 
-    Domains {
+    GtidDomains {
         named = Set.copyOf(named);
     }
 
@@ -19,12 +19,12 @@ record Domains(Set<String> named, boolean isRest) {
         return named.contains(domain) != isRest;
     }
 
-    Domains rest() {
-        return new Domains(named, !isRest);
+    GtidDomains rest() {
+        return new GtidDomains(named, !isRest);
     }
 
     /** Returns the intersection of two sets of domains. */
-    Domains and(Domains other) {
+    GtidDomains and(GtidDomains other) {
         if (isRest && !other.isRest) {
             return other.and(this);
         }
@@ -34,11 +34,11 @@ record Domains(Set<String> named, boolean isRest) {
         } else {
             both.removeIf(domain -> !other.contains(domain));
         }
-        return new Domains(both, isRest);
+        return new GtidDomains(both, isRest);
     }
 
     /** Returns the union of two sets of domains. */
-    Domains or(Domains other) {
+    GtidDomains or(GtidDomains other) {
         return rest().and(other.rest()).rest();
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A setting for freno's own role does not apply to jobs, and hides the server's value. One instance per connection.
  */
-final class JobWrites {
+final class ReadOnlyDetector {
     /**
      * The time between two reads of the read-only setting. The query is costly, because it scans all of
      * {@code pg_settings}.
@@ -81,7 +81,7 @@ final class JobWrites {
         }
     }
 
-    JobWrites(SqlConnection connection, Moments moments) {
+    ReadOnlyDetector(SqlConnection connection, Moments moments) {
         this.connection = connection;
         this.moments = moments;
     }

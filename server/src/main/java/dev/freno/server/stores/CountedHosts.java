@@ -107,10 +107,10 @@ final class CountedHosts {
     }
 
     private static Follower worse(Follower one, Follower other) {
-        return badness(one) >= badness(other) ? one : other;
+        return severity(one) >= severity(other) ? one : other;
     }
 
-    private static double badness(Follower follower) {
+    private static double severity(Follower follower) {
         return follower.isAbandoned()
                 ? Double.NEGATIVE_INFINITY
                 : follower.reading() instanceof Value value ? value.value() : Double.POSITIVE_INFINITY;
@@ -128,7 +128,7 @@ final class CountedHosts {
      * Replaces the consumers or external series of a metric, and returns whether the set of names or an abandoned flag
      * has changed.
      */
-    boolean othersChanged(MetricSpec metric, Map<InstanceKey, Follower> latest) {
+    boolean updateConsumers(MetricSpec metric, Map<InstanceKey, Follower> latest) {
         Map<InstanceKey, Boolean> byName = new HashMap<>();
         latest.forEach((name, follower) -> byName.put(name, follower.isAbandoned()));
         Map<InstanceKey, Boolean> before = others.getOrDefault(metric.name(), Map.of());

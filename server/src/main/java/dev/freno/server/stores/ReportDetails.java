@@ -39,8 +39,9 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
                             ? pace.interval().toNanos() / NANOS
                             : 0;
                     return hosts.get(metric).stream()
-                            .map(host ->
-                                    isNoReplica(host, metric) ? withReading(host, null) : readable(host, error, now))
+                            .map(host -> isReplicaMetricOnPrimary(host, metric)
+                                    ? withReading(host, null)
+                                    : readable(host, error, now))
                             .toList();
                 })
                 .toList();
@@ -49,7 +50,7 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
     /**
      * Returns whether a host is the primary and the metric applies only to replicas, so any old reading is outdated.
      */
-    private boolean isNoReplica(HostReading host, int metric) {
+    private boolean isReplicaMetricOnPrimary(HostReading host, int metric) {
         return host.status() == HostStatus.PRIMARY
                 && config.spec().metrics().get(metric).ask() == Ask.REPLICAS;
     }

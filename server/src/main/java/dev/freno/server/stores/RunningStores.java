@@ -56,10 +56,10 @@ public final class RunningStores implements AutoCloseable {
 
     private final Services parts;
     /** The stores that answer checks. Reports read this map without the lock. */
-    private final Map<StoreKey, Running> serving = new ConcurrentHashMap<>();
+    private final Map<StoreKey, StartedStore> serving = new ConcurrentHashMap<>();
 
     /** The stores that a reload has created, and that are waiting for their first readings. */
-    private final Map<StoreKey, Running> coming = new ConcurrentHashMap<>();
+    private final Map<StoreKey, StartedStore> coming = new ConcurrentHashMap<>();
 
     private final ScheduledExecutorService thread;
     private Map<StoreKey, StoreConfig> configured = Map.of();
@@ -88,11 +88,11 @@ public final class RunningStores implements AutoCloseable {
      * @param read completes when the store may answer checks
      * @param replaced the store from before the reload, perhaps under another name; null if there is none
      */
-    private record Running(
+    private record StartedStore(
             RunningStore store,
             StoreInventory hosts,
             CompletableFuture<Void> read,
-            @Nullable Running replaced) {
+            @Nullable StartedStore replaced) {
         StoreKey key() {
             return store.key();
         }
@@ -127,8 +127,8 @@ public final class RunningStores implements AutoCloseable {
     /** Runs the timers of all stores. A bug in one store must not stop the others. */
     private void tick() {
         Moment now = parts.shared().moments().now();
-        for (Map<StoreKey, Running> stores : List.of(serving, coming)) {
-            for (Running running : stores.values()) {
+        for (Map<StoreKey, StartedStore> stores : List.of(serving, coming)) {
+            for (StartedStore running : stores.values()) {
                 try {
                     running.store().setDiscoveryDown(running.hosts().state().isFailing());
                     running.store().tick(now);
@@ -151,7 +151,7 @@ public final class RunningStores implements AutoCloseable {
                 .toList());
         Map<StoreKey, StoreConfig> before = configured;
         configured = byKey(stores);
-        List<Running> gone = new ArrayList<>();
+        List<StartedStore> gone = new ArrayList<>();
         remove(
                 coming,
                 next -> !next.store()
@@ -161,11 +161,11 @@ public final class RunningStores implements AutoCloseable {
         remove(serving, this::isObsolete, gone);
         serving.values().forEach(running -> running.store().tryAgain());
         coming.values().forEach(running -> running.store().tryAgain());
-        Map<StoreKey, Running> begun = begin(made, gone);
+        Map<StoreKey, StartedStore> begun = begin(made, gone);
         coming.putAll(begun);
         publish();
         stopStores(gone);
-        for (Running next : begun.values()) {
+        for (StartedStore next : begun.values()) {
             var _ = next.read().thenRun(this::takeOverSoon);
         }
         takeOverSoon(); // a pending store may have been waiting for one that is now removed
@@ -194,14 +194,15 @@ public final class RunningStores implements AutoCloseable {
         return stores.stream().collect(Collectors.toMap(store -> store.spec().key(), Function.identity()));
     }
 
-    private static boolean isRunning(StoreConfig config, Map<StoreKey, Running> stores) {
-        Running found = stores.get(config.spec().key());
+    private static boolean isRunning(StoreConfig config, Map<StoreKey, StartedStore> stores) {
+        StartedStore found = stores.get(config.spec().key());
         return found != null && found.store().config().equals(config);
     }
 
     /** Moves the matching stores from the map to the list, and returns whether any store matched. */
-    private static boolean remove(Map<StoreKey, Running> stores, Predicate<Running> which, List<Running> removed) {
-        List<Running> found = stores.values().stream().filter(which).toList();
+    private static boolean remove(
+            Map<StoreKey, StartedStore> stores, Predicate<StartedStore> which, List<StartedStore> removed) {
+        List<StartedStore> found = stores.values().stream().filter(which).toList();
         stores.values().removeAll(found);
         return removed.addAll(found);
     }
@@ -228,22 +229,23 @@ public final class RunningStores implements AutoCloseable {
      *
      * @param gone the removed stores; a new store may be one of these under a new name
      */
-    private Map<StoreKey, Running> begin(List<RunningStore> made, List<Running> gone) {
-        Map<RunningStore, Running> replaced = new HashMap<>();
+    private Map<StoreKey, StartedStore> begin(List<RunningStore> made, List<StartedStore> gone) {
+        Map<RunningStore, StartedStore> replaced = new HashMap<>();
         for (RunningStore store : made) {
-            Running same = serving.get(store.key());
-            Running before = same == null ? findRenamedStore(store.config(), gone, replaced.values()) : same;
+            StartedStore same = serving.get(store.key());
+            StartedStore before = same == null ? findRenamedStore(store.config(), gone, replaced.values()) : same;
             if (before != null) {
                 replaced.put(store, before);
                 store.begin(before.store());
             }
         }
         parts.group().add(made);
-        Map<StoreKey, Running> begun = new HashMap<>();
+        Map<StoreKey, StartedStore> begun = new HashMap<>();
         for (RunningStore store : made) {
-            Running before = replaced.get(store);
+            StartedStore before = replaced.get(store);
             Duration limit = before == null ? READ_LIMIT : readLimit(store.config());
-            begun.put(store.key(), new Running(store, startHostDiscovery(store, before), store.read(limit), before));
+            begun.put(
+                    store.key(), new StartedStore(store, startHostDiscovery(store, before), store.read(limit), before));
         }
         return begun;
     }
@@ -268,7 +270,8 @@ public final class RunningStores implements AutoCloseable {
      *
      * @param taken the old stores that already have a successor
      */
-    private @Nullable Running findRenamedStore(StoreConfig store, List<Running> gone, Collection<Running> taken) {
+    private @Nullable StartedStore findRenamedStore(
+            StoreConfig store, List<StartedStore> gone, Collection<StartedStore> taken) {
         return Stream.concat(gone.stream(), serving.values().stream())
                 .filter(old -> !configured.containsKey(old.key())
                         && old.key().type().equals(store.spec().key().type())
@@ -279,7 +282,7 @@ public final class RunningStores implements AutoCloseable {
                 .orElse(null);
     }
 
-    private StoreInventory startHostDiscovery(RunningStore store, @Nullable Running before) {
+    private StoreInventory startHostDiscovery(RunningStore store, @Nullable StartedStore before) {
         SourceSettings source = store.config().source();
         if (before != null && before.store().config().source().equals(source)) {
             parts.inventory().share(before.hosts(), store.key(), store, store::hostsChanged);
@@ -296,22 +299,23 @@ public final class RunningStores implements AutoCloseable {
 
     private void takeOverSoon() {
         try {
-            thread.execute(this::takeOver);
+            thread.execute(this::serveReadyStores);
         } catch (RejectedExecutionException closed) {
             LOG.debug("closed meanwhile", closed);
         }
     }
 
     /** Starts serving all pending stores that are ready, in one step, and stops the stores that they replace. */
-    private synchronized void takeOver() {
-        List<Running> ready = new ArrayList<>();
-        List<Running> gone = new ArrayList<>();
+    private synchronized void serveReadyStores() {
+        List<StartedStore> ready = new ArrayList<>();
+        List<StartedStore> gone = new ArrayList<>();
         if (remove(coming, this::isReady, ready)) {
-            for (Running next : ready) {
+            for (StartedStore next : ready) {
                 if (next.replaced() != null) {
                     next.store().serve(next.replaced().store());
                 }
-                Running replaced = serving.put(next.key(), new Running(next.store(), next.hosts(), next.read(), null));
+                StartedStore replaced =
+                        serving.put(next.key(), new StartedStore(next.store(), next.hosts(), next.read(), null));
                 if (replaced != null) {
                     gone.add(replaced);
                 }
@@ -328,8 +332,8 @@ public final class RunningStores implements AutoCloseable {
      * Returns whether a pending store may answer checks: it and all stores that it requires have their first readings.
      * A fallback store is replaced only when the new fallback of its type has its readings, too.
      */
-    private boolean isReady(Running next) {
-        Running present = serving.get(next.key());
+    private boolean isReady(StartedStore next) {
+        StartedStore present = serving.get(next.key());
         return next.read().isDone()
                 && (present == null
                         || !present.isFallback()
@@ -341,7 +345,7 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /** Returns whether a store has left the configuration, and is no longer needed as a required or fallback store. */
-    private boolean isObsolete(Running old) {
+    private boolean isObsolete(StartedStore old) {
         if (configured.containsKey(old.key())) {
             return false;
         }
@@ -356,7 +360,7 @@ public final class RunningStores implements AutoCloseable {
         return !isRequired && !isLastFallback;
     }
 
-    private static Stream<Running> fallbacks(Map<StoreKey, Running> stores, String type) {
+    private static Stream<StartedStore> fallbacks(Map<StoreKey, StartedStore> stores, String type) {
         return stores.values().stream()
                 .filter(store -> store.isFallback() && store.key().type().equals(type));
     }
@@ -373,15 +377,15 @@ public final class RunningStores implements AutoCloseable {
         parts.changed().run();
     }
 
-    private void stopStores(Collection<Running> gone) {
-        parts.group().remove(gone.stream().map(Running::store).toList());
+    private void stopStores(Collection<StartedStore> gone) {
+        parts.group().remove(gone.stream().map(StartedStore::store).toList());
         gone.forEach(running -> parts.inventory().forget(running.hosts(), running.store()));
         gone.forEach(running -> running.store().stop());
     }
 
     /** Returns the report of a store; null if the store is not served. */
     public @Nullable StoreReport report(StoreKey store) {
-        Running found = serving.get(store);
+        StartedStore found = serving.get(store);
         if (found == null) {
             return null;
         }
@@ -390,7 +394,7 @@ public final class RunningStores implements AutoCloseable {
         Map<StoreKey, StoreState> required = new HashMap<>(stores.requiredStates(live));
         Moment now = parts.shared().moments().now();
         required.replaceAll((key, state) -> {
-            Running other = serving.get(key);
+            StartedStore other = serving.get(key);
             return other != null && other.store().live().isDormant()
                     ? other.store().report(other.hosts().state()).lastKnown(now).state()
                     : state;
@@ -402,14 +406,14 @@ public final class RunningStores implements AutoCloseable {
 
     /** Returns the stores that answer checks at present. Thread-safe. */
     public List<RunningStore> all() {
-        return serving.values().stream().map(Running::store).toList();
+        return serving.values().stream().map(StartedStore::store).toList();
     }
 
     /** Stops all stores, without waiting for running probes. */
     @Override
     public synchronized void close() {
         var _ = thread.shutdownNow();
-        List<Running> all = new ArrayList<>(serving.values());
+        List<StartedStore> all = new ArrayList<>(serving.values());
         all.addAll(coming.values());
         coming.clear();
         stopStores(all);

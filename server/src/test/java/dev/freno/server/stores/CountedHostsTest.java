@@ -257,7 +257,7 @@ class CountedHostsTest {
         MetricSpec metric = new MetricSpec("disk", 1, 5 * SECOND, Measure.NUMBER, false, Ask.ELSEWHERE);
         Store store = new Store(0, metric);
         Map<InstanceKey, Follower> told = Map.of(SERIES, new Follower(new Reading.Value(0, SECOND), false));
-        store.hosts.othersChanged(metric, told);
+        store.hosts.updateConsumers(metric, told);
         skipped = List.of("r");
         values.put(SERIES, 0.5);
         assertThat(store.pass(3).verdict().reason()).isEqualTo(Reason.OK);
@@ -276,7 +276,7 @@ class CountedHostsTest {
             skipped = left;
             ignored = left;
             Store store = new Store(0, metric);
-            store.hosts.othersChanged(metric, Map.of(SERIES, follower, other, follower));
+            store.hosts.updateConsumers(metric, Map.of(SERIES, follower, other, follower));
             assertThat(store.pass(3).verdict().reason()).isEqualTo(Reason.OK);
         }
 
@@ -284,7 +284,7 @@ class CountedHostsTest {
         ignored = List.of();
         listed = List.of(PRIMARY, REPLICA, new InstanceKey("r", 3307));
         Store store = new Store(0, metric);
-        store.hosts.othersChanged(metric, Map.of(SERIES, follower, other, follower));
+        store.hosts.updateConsumers(metric, Map.of(SERIES, follower, other, follower));
         assertThat(store.pass(3).verdict().reason())
                 .as("it may be that of the other server there")
                 .isEqualTo(Reason.THRESHOLD_EXCEEDED);

@@ -51,7 +51,7 @@ public final class FreshReadings implements Schedule.Demand {
     private static final CompletionStage<Void> NOW = CompletableFuture.completedStage(null);
 
     /** Selects which checks wait for a round of probes. */
-    private enum Waits {
+    private enum WaitingScope {
         THOSE_WITH_A_THRESHOLD,
         THOSE_WITHOUT_PROOF,
         ALL
@@ -62,9 +62,9 @@ public final class FreshReadings implements Schedule.Demand {
      *
      * @param sinceNanos only readings from this instant on count; {@link #NOT_YET} if the round has not begun
      */
-    private record Renewal(
-            Waits who, long sinceNanos, long limitNanos, CompletableFuture<Void> done, AtomicInteger waiting) {
-        Renewal(Waits who, long sinceNanos, Duration limit) {
+    private record ProbeRound(
+            WaitingScope who, long sinceNanos, long limitNanos, CompletableFuture<Void> done, AtomicInteger waiting) {
+        ProbeRound(WaitingScope who, long sinceNanos, Duration limit) {
             this(who, sinceNanos, limit.toNanos(), new CompletableFuture<>(), new AtomicInteger());
         }
 
@@ -73,7 +73,7 @@ public final class FreshReadings implements Schedule.Demand {
         }
 
         boolean isDormant() {
-            return who == Waits.ALL && sinceNanos == NOT_YET;
+            return who == WaitingScope.ALL && sinceNanos == NOT_YET;
         }
     }
 
@@ -82,7 +82,7 @@ public final class FreshReadings implements Schedule.Demand {
 
     private final Duration wakeLimit;
     /** The latest extra round of probes; null if there has been none. */
-    private final AtomicReference<@Nullable Renewal> latest = new AtomicReference<>();
+    private final AtomicReference<@Nullable ProbeRound> latest = new AtomicReference<>();
 
     private volatile long askedNanos;
     private volatile AskedThreshold lowest = new AskedThreshold(Double.POSITIVE_INFINITY, 0, 0);
@@ -136,7 +136,7 @@ public final class FreshReadings implements Schedule.Demand {
 
     /** Returns whether {@link #needsNewReadings} must be called for a check at all. Cheap and thread-safe. */
     boolean mayHaveToWait(@Nullable Double threshold) {
-        return dormantAfter != null || threshold != null || isForAll();
+        return dormantAfter != null || threshold != null || mayBeTooOldForAnyCheck();
     }
 
     /**
@@ -151,17 +151,17 @@ public final class FreshReadings implements Schedule.Demand {
         if (threshold != null) {
             recordThreshold(threshold, nowNanos);
         }
-        Renewal last = latest.get();
+        ProbeRound last = latest.get();
         if (last != null && last.isDormant()) {
-            if (beginRenewal(last, Waits.ALL, wakeLimit, nowNanos)) {
+            if (beginProbeRound(last, WaitingScope.ALL, wakeLimit, nowNanos)) {
                 alarm.run();
             }
             return true;
         }
-        if (last != null && last.who() == Waits.ALL && last.isUnderWay()) {
+        if (last != null && last.who() == WaitingScope.ALL && last.isUnderWay()) {
             return true;
         }
-        if (isForAll()) {
+        if (mayBeTooOldForAnyCheck()) {
             return !state.isProven(threshold, nowNanos);
         }
         return threshold != null
@@ -171,17 +171,17 @@ public final class FreshReadings implements Schedule.Demand {
                 && first.oldest() != null
                 && first.oldest().atMost(nowNanos) > threshold
                 && (first.value() <= threshold || lowest.isNew(nowNanos))
-                && awaitsNewer(last, nowNanos);
+                && requestNewerReadings(last, nowNanos);
     }
 
     /**
      * Triggers a probe of all hosts unless one began a moment ago, and returns whether the check should wait for it.
      */
-    private boolean awaitsNewer(@Nullable Renewal last, long nowNanos) {
+    private boolean requestNewerReadings(@Nullable ProbeRound last, long nowNanos) {
         if (last != null && nowNanos - last.sinceNanos() < LIMIT.toNanos()) {
             return last.isUnderWay();
         }
-        if (beginRenewal(last, Waits.THOSE_WITH_A_THRESHOLD, LIMIT, nowNanos)) {
+        if (beginProbeRound(last, WaitingScope.THOSE_WITH_A_THRESHOLD, LIMIT, nowNanos)) {
             alarm.run();
         }
         return true;
@@ -197,8 +197,8 @@ public final class FreshReadings implements Schedule.Demand {
     }
 
     /** Starts a round of probes, and returns false if another thread started one first. */
-    private boolean beginRenewal(@Nullable Renewal last, Waits who, Duration limit, long nowNanos) {
-        Renewal begun = new Renewal(who, nowNanos, limit);
+    private boolean beginProbeRound(@Nullable ProbeRound last, WaitingScope who, Duration limit, long nowNanos) {
+        ProbeRound begun = new ProbeRound(who, nowNanos, limit);
         if (!latest.compareAndSet(last, begun)) {
             return false;
         }
@@ -215,7 +215,7 @@ public final class FreshReadings implements Schedule.Demand {
      * already complete if no round of probes is pending.
      */
     public CompletionStage<Void> newReadings() {
-        Renewal last = latest.get();
+        ProbeRound last = latest.get();
         if (last == null || !last.isUnderWay() || last.waiting().getAndIncrement() >= MAX_WAITING) {
             return NOW;
         }
@@ -229,7 +229,7 @@ public final class FreshReadings implements Schedule.Demand {
      * lock.
      */
     void settle(LongPredicate isReadSince, long nowNanos) {
-        Renewal last = latest.get();
+        ProbeRound last = latest.get();
         if (last != null && last.isUnderWay() && last.sinceNanos() != NOT_YET) {
             long since = last.sinceNanos();
             if (nowNanos - since >= last.limitNanos() || isReadSince.test(since)) {
@@ -243,9 +243,10 @@ public final class FreshReadings implements Schedule.Demand {
         askedNanos = nowNanos;
         boolean begun = false;
         while (!begun) {
-            Renewal last = latest.get();
+            ProbeRound last = latest.get();
             boolean wasDormant = last != null && last.isDormant();
-            begun = beginRenewal(last, wasDormant ? Waits.ALL : Waits.THOSE_WITHOUT_PROOF, wakeLimit, nowNanos);
+            begun = beginProbeRound(
+                    last, wasDormant ? WaitingScope.ALL : WaitingScope.THOSE_WITHOUT_PROOF, wakeLimit, nowNanos);
         }
     }
 
@@ -254,9 +255,9 @@ public final class FreshReadings implements Schedule.Demand {
      * regained leadership before the store does. Requires the store's lock.
      */
     public void leadershipEnds() {
-        Renewal last = latest.get();
+        ProbeRound last = latest.get();
         if (last == null || !last.isDormant()) {
-            latest.set(new Renewal(Waits.THOSE_WITHOUT_PROOF, NOT_YET, wakeLimit));
+            latest.set(new ProbeRound(WaitingScope.THOSE_WITHOUT_PROOF, NOT_YET, wakeLimit));
             if (last != null) {
                 last.done().complete(null);
             }
@@ -271,9 +272,9 @@ public final class FreshReadings implements Schedule.Demand {
         if (dormantAfter == null || nowNanos - askedNanos < dormantAfter.toNanos() + noteNanos()) {
             return false;
         }
-        Renewal last = latest.get();
+        ProbeRound last = latest.get();
         boolean isAwake = last == null || !last.isUnderWay() || (last.sinceNanos() == NOT_YET && !last.isDormant());
-        if (!isAwake || !latest.compareAndSet(last, new Renewal(Waits.ALL, NOT_YET, wakeLimit))) {
+        if (!isAwake || !latest.compareAndSet(last, new ProbeRound(WaitingScope.ALL, NOT_YET, wakeLimit))) {
             return false;
         }
         if (last != null) {
@@ -288,22 +289,22 @@ public final class FreshReadings implements Schedule.Demand {
 
     /** Returns whether the store is dormant, so that its hosts are probed slowly. Thread-safe. */
     public boolean isDormant() {
-        Renewal last = latest.get();
+        ProbeRound last = latest.get();
         return last != null && last.isDormant();
     }
 
     /** Returns whether an extra round of probes is running for waiting checks. Thread-safe. */
     public boolean isUnderWay() {
-        Renewal last = latest.get();
+        ProbeRound last = latest.get();
         return last != null && last.isUnderWay() && last.sinceNanos() != NOT_YET;
     }
 
     /**
      * Returns whether slow probing may have left the readings too old even for the store's own thresholds. Thread-safe.
      */
-    public boolean isForAll() {
-        Renewal last = latest.get();
-        return last != null && last.who() != Waits.THOSE_WITH_A_THRESHOLD && last.isUnderWay();
+    public boolean mayBeTooOldForAnyCheck() {
+        ProbeRound last = latest.get();
+        return last != null && last.who() != WaitingScope.THOSE_WITH_A_THRESHOLD && last.isUnderWay();
     }
 
     /** Records that a client wants the store's load. Repeat while the client does; once a second is enough. */

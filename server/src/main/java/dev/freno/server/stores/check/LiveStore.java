@@ -176,7 +176,7 @@ public final class LiveStore {
             isChanging = false;
         }
         publish();
-        letWaitingChecksGo(now);
+        releaseWaitingChecks(now);
     }
 
     /** Records the slow probe interval of a follower or a dormant store, which makes measured lags look longer. */
@@ -191,7 +191,7 @@ public final class LiveStore {
         if (metrics.get(metric).accept(host, reading, now.nanos())) {
             publish();
         }
-        letWaitingChecksGo(now);
+        releaseWaitingChecks(now);
     }
 
     /** Returns whether a host's latest reading is a value rather than a failure. Requires the store's lock. */
@@ -202,7 +202,7 @@ public final class LiveStore {
     /** Recomputes the aggregates whose readings have expired. Cheap if there are none. */
     public void review(Moment now) {
         publishIfAny(metric -> metric.review(now.nanos()));
-        letWaitingChecksGo(now);
+        releaseWaitingChecks(now);
     }
 
     /**
@@ -220,7 +220,7 @@ public final class LiveStore {
         return soonest;
     }
 
-    private void letWaitingChecksGo(Moment now) {
+    private void releaseWaitingChecks(Moment now) {
         if (isChanging) {
             return;
         }
@@ -229,7 +229,7 @@ public final class LiveStore {
                     boolean areRead = metrics.stream()
                             // External metrics are polled at a fixed rate, so checks do not wait for them.
                             .filter(metric -> metric.spec().ask() != Ask.ELSEWHERE)
-                            .allMatch(metric -> metric.isReadSince(sinceNanos));
+                            .allMatch(metric -> metric.hasReadingsSince(sinceNanos));
                     if (areRead) {
                         // Bring the aggregates up to date, so that the waiting checks see all new readings.
                         publishIfAny(metric -> metric.catchUp(now.nanos()));
@@ -295,7 +295,7 @@ public final class LiveStore {
         StoreState latest = new StoreState(spec, aggregates, readOnlyPrimary);
         state = recovery == null
                 ? latest
-                : latest.withRecovering(recovery.observe(latest, isDormant() || readings.isForAll()));
+                : latest.withRecovering(recovery.observe(latest, isDormant() || readings.mayBeTooOldForAnyCheck()));
         watchers.forEach(Runnable::run);
     }
 }

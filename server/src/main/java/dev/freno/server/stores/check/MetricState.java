@@ -102,7 +102,7 @@ final class MetricState {
         inventoryKnown = true;
         boolean areFirst = hosts.isEmpty();
         Set<InstanceKey> kept = Set.copyOf(latest);
-        hosts.values().removeIf(existing -> leaves(existing, kept, nowNanos));
+        hosts.values().removeIf(existing -> removeIfGone(existing, kept, nowNanos));
         hasBegun &= !hosts.isEmpty();
         for (InstanceKey host : latest) {
             hosts.computeIfAbsent(
@@ -113,7 +113,7 @@ final class MetricState {
         aggregate(nowNanos);
     }
 
-    private boolean leaves(HostReading existing, Set<InstanceKey> kept, long nowNanos) {
+    private boolean removeIfGone(HostReading existing, Set<InstanceKey> kept, long nowNanos) {
         boolean leaves = !kept.contains(existing.host());
         if (leaves) {
             grace.leave(existing, nowNanos);
@@ -183,7 +183,7 @@ final class MetricState {
     /**
      * Returns whether each host that counts, or may stand in, has a value or a failure from the given instant or later.
      */
-    boolean isReadSince(long nanos) {
+    boolean hasReadingsSince(long nanos) {
         return hosts.values().stream()
                 .filter(host -> host.status() == HostStatus.COUNTED || mayStandIn(host))
                 .allMatch(host -> switch (host.reading()) {
@@ -301,11 +301,11 @@ final class MetricState {
         private final long graceNanos;
         private final double threshold;
         /** The hosts that have left the store, oldest departure first. */
-        private final Map<InstanceKey, Left> left = new LinkedHashMap<>();
+        private final Map<InstanceKey, Departure> left = new LinkedHashMap<>();
 
         private boolean wasHealthy;
 
-        private record Left(long graceUntilNanos, long atNanos) {}
+        private record Departure(long graceUntilNanos, long atNanos) {}
 
         public JoinGrace(long graceNanos, double threshold) {
             this.graceNanos = graceNanos;
@@ -324,7 +324,7 @@ final class MetricState {
          */
         public HostReading join(HostReading joining, boolean isNew) {
             long now = joining.sinceNanos();
-            Left before = left.remove(joining.host());
+            Departure before = left.remove(joining.host());
             if (before != null && now - before.atNanos <= ABSENCE.toNanos()) {
                 return joining.withGraceUntil(before.graceUntilNanos);
             }
@@ -350,13 +350,13 @@ final class MetricState {
         /** Remembers the grace period of a host that leaves the store, in case the host returns soon. */
         public void leave(HostReading leaving, long nowNanos) {
             if (graceNanos > 0) {
-                left.put(leaving.host(), new Left(leaving.graceUntilNanos(), nowNanos));
+                left.put(leaving.host(), new Departure(leaving.graceUntilNanos(), nowNanos));
                 forget(nowNanos);
             }
         }
 
         private void forget(long nowNanos) {
-            Iterator<Left> eldest = left.values().iterator();
+            Iterator<Departure> eldest = left.values().iterator();
             while (eldest.hasNext()
                     && (eldest.next().atNanos + ABSENCE.toNanos() < nowNanos || left.size() > MAX_REMEMBERED)) {
                 eldest.remove();

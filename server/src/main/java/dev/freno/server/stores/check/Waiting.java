@@ -13,20 +13,20 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread-safe; never blocks.
  */
 public final class Waiting {
-    private final Map<Place, Integer> places = new ConcurrentHashMap<>();
+    private final Map<StoreAndApp, Integer> places = new ConcurrentHashMap<>();
     private volatile Runnable changeListener = () -> {};
 
-    private record Place(StoreKey store, String app) {}
+    private record StoreAndApp(StoreKey store, String app) {}
 
     /** An app, and the number of its checks that are waiting for a store. */
     public record App(String name, int checks) {}
 
     void began(StoreKey store, String app) {
-        places.merge(new Place(store, app), 1, Integer::sum);
+        places.merge(new StoreAndApp(store, app), 1, Integer::sum);
     }
 
     void ended(StoreKey store, String app) {
-        places.computeIfPresent(new Place(store, app), (place, checks) -> checks == 1 ? null : checks - 1);
+        places.computeIfPresent(new StoreAndApp(store, app), (place, checks) -> checks == 1 ? null : checks - 1);
     }
 
     /** Returns the number of waiting checks over all stores. */

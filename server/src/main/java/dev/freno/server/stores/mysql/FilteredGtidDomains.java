@@ -52,7 +52,7 @@ final class FilteredGtidDomains {
             long nowNanos) {
         GtidDomains unsent = channels.isEmpty() ? GtidDomains.NONE : GtidDomains.NONE.rest();
         for (Channel channel : channels) {
-            unsent = unsent.and(channel.filtered.or(notPassedOn(channel.source, applied, nowNanos)));
+            unsent = unsent.and(channel.filtered.or(domainsFilteredBy(channel.source, applied, nowNanos)));
         }
         if (servers.size() > MAX_REMEMBERED) {
             servers.clear();
@@ -66,15 +66,15 @@ final class FilteredGtidDomains {
         servers.getOrDefault(id, new HashMap<>()).remove(server);
     }
 
-    private GtidDomains notPassedOn(Source source, MariaDbPosition applied, long nowNanos) {
+    private GtidDomains domainsFilteredBy(Source source, MariaDbPosition applied, long nowNanos) {
         Map<InstanceKey, Server> namesakes = servers.getOrDefault(source.id(), Map.of());
         Server atItsAddress = namesakes.get(source.address());
         if (atItsAddress != null) {
-            return notPassedOn(atItsAddress, applied, nowNanos);
+            return domainsFilteredBy(atItsAddress, applied, nowNanos);
         }
         // freno probes the source at another address. If several servers share its server_id, use the intersection.
         return namesakes.values().stream()
-                .map(server -> notPassedOn(server, applied, nowNanos))
+                .map(server -> domainsFilteredBy(server, applied, nowNanos))
                 .reduce(GtidDomains::and)
                 .orElse(GtidDomains.NONE);
     }
@@ -83,7 +83,7 @@ final class FilteredGtidDomains {
      * Returns the domains that a relay filters out, except those in which its binary log still has older transactions
      * that the replica lacks.
      */
-    private static GtidDomains notPassedOn(Server server, MariaDbPosition applied, long nowNanos) {
+    private static GtidDomains domainsFilteredBy(Server server, MariaDbPosition applied, long nowNanos) {
         return nowNanos - server.atNanos > OLD_NANOS
                 ? GtidDomains.NONE
                 : server.unsent.and(new GtidDomains(applied.domainsBehind(server.logged), true));

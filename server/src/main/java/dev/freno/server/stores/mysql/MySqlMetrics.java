@@ -73,7 +73,7 @@ final class MySqlMetrics {
                         yield status.isEmpty() || replication.hasReported(status.sources()) ? status.lag(at) : null;
                     }
                     case REPLICATION_LAG -> dialect.status().lag(at);
-                    case COARSE_LAG -> coarse(dialect.status().lag(at));
+                    case COARSE_LAG -> withCoarseLagNote(dialect.status().lag(at));
                     case PERFORMANCE_SCHEMA_LAG -> PerformanceSchemaLag.ask(connection, at);
                     case THREADS_RUNNING -> AnswerReader.shownNumber(connection.query(THREADS), at);
                     case BUSY -> busy.add(connection.query(BUSY), at);
@@ -88,7 +88,7 @@ final class MySqlMetrics {
         };
     }
 
-    private static Reading coarse(Reading lag) {
+    private static Reading withCoarseLagNote(Reading lag) {
         return lag instanceof Reading.Value value
                 ? new Reading.Value(
                         value.value(),

@@ -110,7 +110,7 @@ public record MySqlSettings(
                 deadline,
                 MAX_ANSWER_BYTES,
                 moments);
-        return new Connecting(
+        return new StoreConnector(
                 login,
                 queries,
                 new ConcurrentHashMap<>(),
@@ -127,7 +127,7 @@ public record MySqlSettings(
      * @param heartbeats the readers of each heartbeat table by server, kept across connections and reloads
      * @param patienceNanos for each server, how long to keep its next connection if that lacks privileges
      */
-    record Connecting(
+    record StoreConnector(
             MySqlLogin login,
             List<MetricQuery> queries,
             Map<MetricQuery.Heartbeat, Map<InstanceKey, HeartbeatWatch>> heartbeats,
@@ -176,7 +176,7 @@ public record MySqlSettings(
 
         @Override
         public void inheritFrom(Connector before) {
-            if (before instanceof Connecting existing) {
+            if (before instanceof StoreConnector existing) {
                 heartbeats.putAll(existing.heartbeats);
             }
         }

@@ -106,23 +106,24 @@ final class PerformanceSchemaLag {
                     ReplicationStatus.broken(text("channel"), receiver, applier, text("error")),
                     atNanos);
         }
-        double seconds = DoubleStream.concat(arriving(), unapplied()).max().orElse(0);
+        double seconds =
+                DoubleStream.concat(queueingAge(), unappliedAge()).max().orElse(0);
         return Double.isNaN(seconds)
                 ? AnswerReader.unusable("a transaction is on its way, and its commit time is not known", atNanos)
                 : Reading.measured(seconds, atNanos);
     }
 
-    private DoubleStream arriving() {
+    private DoubleStream queueingAge() {
         return number("queueing") > 0 ? DoubleStream.of(age("queueing_age")) : DoubleStream.empty();
     }
 
-    private DoubleStream unapplied() {
+    private DoubleStream unappliedAge() {
         if (number("applying") > 0) {
             return DoubleStream.of(oldest(age("scheduling_age"), age("applying_age")));
         }
         double remaining = number("remaining_delay");
         if (!Double.isNaN(remaining)) {
-            return DoubleStream.of(delayed(remaining));
+            return DoubleStream.of(delayedTransactionAge(remaining));
         }
         double missing = number("missing");
         return missing == 0
@@ -134,7 +135,7 @@ final class PerformanceSchemaLag {
      * Returns an upper bound for the age of a transaction that waits for {@code SOURCE_DELAY}. The remaining delay is
      * in whole seconds, so the bound allows for rounding, and is capped at the age of the last applied transaction.
      */
-    private double delayed(double remaining) {
+    private double delayedTransactionAge(double remaining) {
         double atMost = number("desired_delay") - remaining + 1 + age("fraction");
         double applied = age("applied_age");
         return Double.isNaN(applied) ? atMost : Math.min(atMost, applied);

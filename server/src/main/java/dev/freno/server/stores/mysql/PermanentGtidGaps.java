@@ -148,7 +148,7 @@ final class PermanentGtidGaps {
     }
 
     /** Records a server's executed GTID set and the end of its binary log. */
-    synchronized void logEnds(String server, LogEnd end, boolean followsNobody, long nowNanos) {
+    synchronized void recordLogEnd(String server, LogEnd end, boolean followsNobody, long nowNanos) {
         Server state = server(server);
         state.end = end;
         state.followsNobody = followsNobody;

@@ -251,7 +251,7 @@ final class ReplicationReader {
         GtidSet executed = GtidSet.ofMySql(connection.query(EXECUTED).firstText(0), false);
         BinlogCoordinates log = logEnd();
         if (log != null) {
-            gaps.logEnds(id, new PermanentGtidGaps.LogEnd(executed, log), followsNobody, now);
+            gaps.recordLogEnd(id, new PermanentGtidGaps.LogEnd(executed, log), followsNobody, now);
         }
     }
 

@@ -185,7 +185,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
     }
 
     boolean isRunning() {
-        return channels().allMatch(Channel::runs);
+        return channels().allMatch(Channel::areThreadsRunning);
     }
 
     /** Returns a column's first non-empty value among the channels; empty if there is none. */
@@ -328,7 +328,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
         /**
          * Returns whether the receiver and the applier are both running. A receiver in the state "Connecting" is not.
          */
-        private boolean runs() {
+        private boolean areThreadsRunning() {
             return (receiver().isEmpty() || receiver().equalsIgnoreCase("Yes"))
                     && (applier().isEmpty() || applier().equalsIgnoreCase("Yes"));
         }
@@ -341,7 +341,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
 
         @Nullable Note note() {
             String delay = text("SQL_Delay");
-            if (!runs()) {
+            if (!areThreadsRunning()) {
                 return broken();
             }
             if (!delay.isEmpty() && !delay.equals("0")) {
@@ -355,7 +355,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
 
         Reading lag(long atNanos) {
             String behind = text("Seconds_Behind_Source", "Seconds_Behind_Master");
-            return behind.isEmpty() || !runs()
+            return behind.isEmpty() || !areThreadsRunning()
                     ? new Failure(FailureKind.REPLICATION_BROKEN, broken(), atNanos)
                     : AnswerReader.number(behind, atNanos);
         }

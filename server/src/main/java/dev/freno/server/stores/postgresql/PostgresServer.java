@@ -110,9 +110,10 @@ final class PostgresServer extends SqlSession {
                     case SLOTS -> followers.slots(connection, askedNanos);
                     case ARCHIVER -> followers.archiver(connection, askedNanos);
                     case SNAPSHOT -> followers.snapshot(connection, askedNanos);
-                    case STANDBYS -> followers.standbys().ask(connection, askedNanos, Standbys.Lost.HOLDS_FOR_A_WHILE);
+                    case STANDBYS ->
+                        followers.standbys().ask(connection, askedNanos, Standbys.DisconnectPolicy.HOLDS_FOR_A_WHILE);
                     case STANDBYS_UNTIL_SKIPPED ->
-                        followers.standbys().ask(connection, askedNanos, Standbys.Lost.HOLDS_UNTIL_SKIPPED);
+                        followers.standbys().ask(connection, askedNanos, Standbys.DisconnectPolicy.HOLDS_UNTIL_SKIPPED);
                     case LAG, UNREPLAYED, BUSY -> throw new IllegalArgumentException(named + " is one of servers");
                 },
                 failure -> Map.of(

@@ -76,7 +76,7 @@ record PostgresSettings(
 
     @Override
     public Connector connector(Duration deadline, Moments moments) {
-        return new Connecting(
+        return new StoreConnector(
                 new PostgresLogin(this, deadline, moments), queries, slotBytes, new ConcurrentHashMap<>(), moments);
     }
 
@@ -85,7 +85,7 @@ record PostgresSettings(
      *
      * @param followers the consumer state by system identifier, which is kept across connections, failovers and reloads
      */
-    record Connecting(
+    record StoreConnector(
             PostgresLogin login,
             List<PostgresQuery> queries,
             double slotBytes,
@@ -107,7 +107,7 @@ record PostgresSettings(
 
         @Override
         public void inheritFrom(Connector before) {
-            if (before instanceof Connecting previous) {
+            if (before instanceof StoreConnector previous) {
                 previous.followers.forEach(
                         (cluster, state) -> followers(cluster).inheritFrom(state));
             }

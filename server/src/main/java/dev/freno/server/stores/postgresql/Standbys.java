@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Standbys {
     /** For how long a disconnected standby blocks jobs. */
-    enum Lost {
+    enum DisconnectPolicy {
         /** A disconnected standby blocks jobs for {@link #PATIENCE}, and after that is only reported. */
         HOLDS_FOR_A_WHILE,
         HOLDS_UNTIL_SKIPPED
@@ -109,13 +109,14 @@ final class Standbys {
     }
 
     /** Reads the lag of each standby in seconds from the primary. */
-    Map<InstanceKey, Follower> ask(SqlConnection primary, long askedNanos, Lost lost) throws SQLException {
+    Map<InstanceKey, Follower> ask(SqlConnection primary, long askedNanos, DisconnectPolicy lost) throws SQLException {
         // Read the primary's position first, so that a standby that has caught up is at or past that position.
         Table position = primary.query(POSITION);
         return read(position, primary.query(STANDBYS), askedNanos, lost);
     }
 
-    synchronized Map<InstanceKey, Follower> read(Table position, Table standbys, long askedNanos, Lost lost) {
+    synchronized Map<InstanceKey, Follower> read(
+            Table position, Table standbys, long askedNanos, DisconnectPolicy lost) {
         @Nullable Object[] primary = position.rows().getFirst();
         String latest = primary[0] + "/" + primary[1];
         if (!latest.equals(history)) {
@@ -123,7 +124,8 @@ final class Standbys {
             commits = new CommitsOnDisk();
             history = latest;
             recordEnd = 0;
-            forgetOne(name(primary[3], primary[4])); // a newly promoted primary is no longer expected as a standby
+            forgetOneStandby(
+                    name(primary[3], primary[4])); // a newly promoted primary is no longer expected as a standby
         }
         long written = number(primary[2]);
         recordEnd = written % CommitsOnDisk.PAGE == 0 ? recordEnd : written;
@@ -153,9 +155,9 @@ final class Standbys {
         Set<InstanceKey> present = new HashSet<>();
         senders.countStandbys(connected, askedNanos)
                 .forEach((name, count) ->
-                        LongStream.rangeClosed(1, count).forEach(number -> present.add(numbered(name, number))));
+                        LongStream.rangeClosed(1, count).forEach(number -> present.add(numberedName(name, number))));
         present.forEach(name -> connectedNanos.put(name, askedNanos));
-        if (lost == Lost.HOLDS_FOR_A_WHILE) {
+        if (lost == DisconnectPolicy.HOLDS_FOR_A_WHILE) {
             connectedNanos.values().removeIf(last -> askedNanos - last > MEMORY.toNanos());
         }
         connectedNanos.forEach((name, lastNanos) -> {
@@ -170,17 +172,17 @@ final class Standbys {
      * Numbers the standbys that share a name, so that a missing one can be reported: {@code standby.db},
      * {@code standby.db.no2}.
      */
-    private static InstanceKey numbered(InstanceKey name, long number) {
+    private static InstanceKey numberedName(InstanceKey name, long number) {
         return number == 1 ? name : new InstanceKey(name.host() + ".no" + number, InstanceKey.NO_PORT);
     }
 
     /** Stops expecting one of the standbys with this name to be connected. */
-    private void forgetOne(InstanceKey name) {
+    private void forgetOneStandby(InstanceKey name) {
         long last = 1;
-        while (connectedNanos.containsKey(numbered(name, last + 1))) {
+        while (connectedNanos.containsKey(numberedName(name, last + 1))) {
             last++;
         }
-        connectedNanos.remove(numbered(name, last));
+        connectedNanos.remove(numberedName(name, last));
     }
 
     /**
@@ -236,10 +238,10 @@ final class Standbys {
                         askedNanos);
     }
 
-    private Follower disconnected(long lastNanos, long askedNanos, Lost lost) {
+    private Follower disconnected(long lastNanos, long askedNanos, DisconnectPolicy lost) {
         double seconds = (askedNanos - lastNanos) / NANOS;
         String since = "has not been connected to the primary for " + WalConsumers.time(seconds);
-        if (lost == Lost.HOLDS_UNTIL_SKIPPED) {
+        if (lost == DisconnectPolicy.HOLDS_UNTIL_SKIPPED) {
             String why = since + ", and holds jobs until it is back or skipped";
             return new Follower(new Failure(FailureKind.REPLICATION_BROKEN, why, askedNanos), false);
         }

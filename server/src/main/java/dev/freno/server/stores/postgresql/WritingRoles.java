@@ -50,7 +50,7 @@ final class WritingRoles {
             result.rows().forEach(row -> byRole.put(String.valueOf(row[0]), Long.valueOf(String.valueOf(row[1]))));
             byRole.remove(String.valueOf(server[4]));
             return result.rowCount() > WrittenByAccount.MAX_ACCOUNTS
-                    ? tooMany()
+                    ? tooManyRoles()
                     : new WrittenByAccount(Unit.BYTES, started, byRole, log);
         }
         if (Integer.parseInt(String.valueOf(server[2])) < BY_SESSION) {
@@ -59,7 +59,7 @@ final class WritingRoles {
         }
         Table result = connection.query(SESSIONS, WrittenByAccount.MAX_ACCOUNTS);
         if (result.rowCount() > WrittenByAccount.MAX_ACCOUNTS) {
-            return tooMany();
+            return tooManyRoles();
         }
         Map<String, Long> latest = new HashMap<>();
         for (@Nullable Object[] row : result.rows()) {
@@ -73,7 +73,7 @@ final class WritingRoles {
         return new WrittenByAccount(Unit.BYTES, started, written, log);
     }
 
-    private static NotCounted tooMany() {
+    private static NotCounted tooManyRoles() {
         return new NotCounted(
                 "the primary has more than " + WrittenByAccount.MAX_ACCOUNTS + " roles or sessions that write");
     }

@@ -58,7 +58,7 @@ public final class ProbeIntervals {
     }
 
     /** Ends the slow probe rate if the store is no longer dormant, and returns whether that has just happened. */
-    public boolean wakesUp() {
+    public boolean wakeIfChecked() {
         boolean wakesUp = isSlow && !demand.isDormant();
         isSlow &= !wakesUp;
         return wakesUp;

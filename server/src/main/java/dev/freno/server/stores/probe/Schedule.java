@@ -97,7 +97,7 @@ public final class Schedule {
     }
 
     /** Records a lost connection, so that the server is probed in every interval for a while after it returns. */
-    public void unsettle() {
+    public void restartSettling() {
         settledNanos = Long.MAX_VALUE;
     }
 
@@ -118,9 +118,9 @@ public final class Schedule {
             return;
         }
         settledNanos = Math.min(settledNanos, nowNanos + SETTLING_NANOS);
-        long latest = latestNanos(metric, value, nowNanos - askedNanos);
+        long latest = latestProbeNanos(metric, value, nowNanos - askedNanos);
         // A lag at or above the threshold is not cached, so that recovery is noticed at once.
-        boolean isBehind = isAge(metrics.get(metric), value) && leftNanos(metric, value) == 0;
+        boolean isBehind = isAge(metrics.get(metric), value) && withinThresholdNanos(metric, value) == 0;
         long cachedUntil = isBehind
                 ? value.atNanos()
                 : Math.min(value.atNanos() + settings.cache().toNanos(), latest);
@@ -150,7 +150,7 @@ public final class Schedule {
                 isAge(spec, value) && value.value() <= Trend.LITTLE_LAG * lowestThreshold(metric, value.atNanos());
         return isFarBelow && !spec.foresight() && !demand.wantsLoad(value.atNanos())
                 ? Math.min(
-                        leftNanos(metric, value) / PARTS,
+                        withinThresholdNanos(metric, value) / PARTS,
                         Math.min(settings.longest().toNanos(), spec.freshnessNanos() / PARTS))
                 : 0;
     }
@@ -163,8 +163,8 @@ public final class Schedule {
      * Returns the latest start of the next probe at which even a slow result arrives before the lag could exceed the
      * threshold.
      */
-    private long latestNanos(int metric, Value value, long answerNanos) {
-        long left = isAge(metrics.get(metric), value) ? leftNanos(metric, value) : 0;
+    private long latestProbeNanos(int metric, Value value, long answerNanos) {
+        long left = isAge(metrics.get(metric), value) ? withinThresholdNanos(metric, value) : 0;
         long slowNanos = Math.min(left / SLOW_PARTS, settings.deadline().toNanos());
         long spare = Math.max(2 * answerNanos + SPARE_NANOS, slowNanos);
         return left == 0 ? Long.MAX_VALUE : value.atNanos() + Math.max(SPARE_NANOS / 2, left - spare);
@@ -173,7 +173,7 @@ public final class Schedule {
     /**
      * Returns for how long after a reading the lag is certain to stay within the lowest threshold in use; 0 if above.
      */
-    private long leftNanos(int metric, Value value) {
+    private long withinThresholdNanos(int metric, Value value) {
         double left = Math.max(0, lowestThreshold(metric, value.atNanos()) - value.value());
         return (long) Math.min(left * NANOS, LONGEST_NANOS);
     }

@@ -32,7 +32,7 @@ public final class HostWatch {
     private static final long LONGEST_QUIET_NANOS = Duration.ofHours(1).toNanos();
 
     private final Events events;
-    private final Map<HostMetric, Failing> failing = new HashMap<>();
+    private final Map<HostMetric, OngoingFailure> failing = new HashMap<>();
     /** The replicas whose self-reported lag is in use, instead of a lag computed from positions. */
     private final Set<HostMetric> selfReported = new HashSet<>();
 
@@ -49,7 +49,7 @@ public final class HostWatch {
      * @param published the failure in the last published event
      * @param quietNanos for how long after that event a different reason is not published
      */
-    private record Failing(long sinceNanos, Failure published, long quietNanos) {
+    private record OngoingFailure(long sinceNanos, Failure published, long quietNanos) {
         boolean suppresses(Failure failure) {
             boolean isNews =
                     failure.kind() != published.kind() || !failure.detail().equals(published.detail());
@@ -79,15 +79,15 @@ public final class HostWatch {
     }
 
     void accept(StoreKey store, HostMetric host, Reading reading) {
-        Failing entry = failing.get(host);
+        OngoingFailure entry = failing.get(host);
         switch (reading) {
             case Failure failure
             when entry == null || !entry.suppresses(failure) -> {
                 failing.put(
                         host,
                         entry == null
-                                ? new Failing(failure.atNanos(), failure, QUIET.toNanos())
-                                : new Failing(
+                                ? new OngoingFailure(failure.atNanos(), failure, QUIET.toNanos())
+                                : new OngoingFailure(
                                         entry.sinceNanos(),
                                         failure,
                                         Math.min(2 * entry.quietNanos(), LONGEST_QUIET_NANOS)));

@@ -90,7 +90,7 @@ final class RefusalWatch {
     }
 
     /** Causes an ongoing refusal to be published again, after a change of leader or a renaming of the store. */
-    void publishAgain() {
+    void republishRefusal() {
         publishedSinceNanos = NEVER;
         takesSinceNanos = NEVER;
     }

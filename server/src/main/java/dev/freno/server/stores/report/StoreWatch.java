@@ -59,12 +59,12 @@ public final class StoreWatch {
         isServed = true;
         seen = null;
         if (!live.key().equals(before.live.key())) {
-            refusals.publishAgain();
+            refusals.republishRefusal();
         }
     }
 
     public void leadershipChanged() {
-        refusals.publishAgain();
+        refusals.republishRefusal();
         seen = null;
     }
 
@@ -99,7 +99,7 @@ public final class StoreWatch {
     public void observe(boolean leads, Moment now) {
         StoreState state = live.state();
         // After slow probing, checks wait for new readings, so refusals are not evaluated until then either.
-        boolean isAwaited = live.isDormant() || (leads && live.readings().isForAll());
+        boolean isAwaited = live.isDormant() || (leads && live.readings().mayBeTooOldForAnyCheck());
         boolean isKnown = state.equals(seen) && isAwaited == wasAwaited && now.nanos() < turnsAtNanos;
         if (!isServed || (isKnown && now.nanos() < refusals.dueNanos())) {
             return;
@@ -123,7 +123,7 @@ public final class StoreWatch {
     private Verdict.Measured verdict(Moment now) {
         StoreState state = live.state();
         long provenNanos = state.unprovenAtNanos() - 1;
-        boolean isTooOld = live.readings().isForAll() && now.nanos() > provenNanos;
+        boolean isTooOld = live.readings().mayBeTooOldForAnyCheck() && now.nanos() > provenNanos;
         return Checker.verdict(state, isTooOld ? new Moment(provenNanos, now.epochMillis()) : now);
     }
 

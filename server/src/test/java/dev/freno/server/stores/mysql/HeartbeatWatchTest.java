@@ -168,8 +168,8 @@ class HeartbeatWatchTest {
         pass(20, 1);
         pass(20, 2);
         MySqlSettings settings = new MySqlSettings("freno", new Secret(""), "", Tls.DISABLED, null, List.of(HEARTBEAT));
-        var before = (MySqlSettings.Connecting) settings.connector(Duration.ofSeconds(1), () -> new Moment(0, 0));
-        var after = (MySqlSettings.Connecting) settings.connector(Duration.ofSeconds(1), () -> new Moment(0, 0));
+        var before = (MySqlSettings.StoreConnector) settings.connector(Duration.ofSeconds(1), () -> new Moment(0, 0));
+        var after = (MySqlSettings.StoreConnector) settings.connector(Duration.ofSeconds(1), () -> new Moment(0, 0));
         InstanceKey server = new InstanceKey("db", 3306);
         before.heartbeats().put(HEARTBEAT, new ConcurrentHashMap<>(Map.of(server, watch)));
         after.inheritFrom(before);

@@ -27,8 +27,8 @@ class PermanentGtidGapsTest {
         return new Channel(name, source, null);
     }
 
-    private void logEnds(String server, String executed, int offset, boolean followsNobody) {
-        gaps.logEnds(
+    private void recordLogEnd(String server, String executed, int offset, boolean followsNobody) {
+        gaps.recordLogEnd(
                 server,
                 new LogEnd(set(executed), new BinlogCoordinates(server, "binlog.000002", offset)),
                 followsNobody,
@@ -46,7 +46,7 @@ class PermanentGtidGapsTest {
                 .as("nothing is known")
                 .isEmpty();
         assertThat(gaps.needsBinlogCoordinates("A", now)).isTrue();
-        logEnds("A", "A:1-9", 900, true);
+        recordLogEnd("A", "A:1-9", 900, true);
     }
 
     /**
@@ -57,7 +57,7 @@ class PermanentGtidGapsTest {
     void of_byFile_isWhatIsMissingWhereTheLogHadEnded() {
         assertThat(lacking("B", "A:1-7:9", byFile("A", 800))).isEmpty();
         assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEqualTo("A:8");
-        logEnds("A", "A:1-20", 2000, true);
+        recordLogEnd("A", "A:1-20", 2000, true);
         assertThat(lacking("B", "A:1-7:9-10:12", byFile("A", 1000)))
                 .as("11 is being applied")
                 .isEqualTo("A:8");
@@ -86,11 +86,11 @@ class PermanentGtidGapsTest {
         Channel first = byFile("A", 900);
         Channel second = byGtid("second", "Z");
         assertThat(lacking("B", "A:1-7:9", first, second)).as("Z may send it").isEmpty();
-        logEnds("Z", "Z:1-5", 100, false);
+        recordLogEnd("Z", "Z:1-5", 100, false);
         assertThat(lacking("B", "A:1-7:9", first, second)).as("Z may get it").isEmpty();
-        logEnds("Z", "A:8,Z:1-5", 100, true);
+        recordLogEnd("Z", "A:8,Z:1-5", 100, true);
         assertThat(lacking("B", "A:1-7:9", first, second)).as("Z has it").isEmpty();
-        logEnds("Z", "Z:1-5", 100, true);
+        recordLogEnd("Z", "Z:1-5", 100, true);
         assertThat(lacking("B", "A:1-7:9", first, second)).isEqualTo("A:8");
     }
 
@@ -100,7 +100,7 @@ class PermanentGtidGapsTest {
      */
     @Test
     void of_byFile_isAlsoWhatCameByADump() {
-        logEnds("A", "A:1-20,Z:1-5", 2000, true);
+        recordLogEnd("A", "A:1-20,Z:1-5", 2000, true);
         assertThat(lacking("D", "A:15-18", byFile("A", 1800))).isEmpty();
         assertThat(lacking("D", "A:15-20", byFile("A", 2000))).isEqualTo("A:1-14,Z:1-5");
     }
@@ -108,7 +108,7 @@ class PermanentGtidGapsTest {
     /** The primary has gaps, too, where somebody had it skip numbers: nobody lacks those. */
     @Test
     void of_whatNoSourceHas_isNothing() {
-        logEnds("A", "A:1-7:9", 900, true);
+        recordLogEnd("A", "A:1-7:9", 900, true);
         assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEmpty();
         assertThat(lacking("B", "A:1-7:9", byFile("A", 900))).isEmpty();
     }
@@ -116,7 +116,7 @@ class PermanentGtidGapsTest {
     @Test
     void of_whenTheSourcesLogWasReset_goesByTheNewOne() {
         assertThat(lacking("B", "A:1-7:9", byFile("A", 700))).isEmpty();
-        logEnds("A", "A:1-9", 50, true);
+        recordLogEnd("A", "A:1-9", 50, true);
         assertThat(lacking("B", "A:1-7:9", byFile("A", 60))).isEqualTo("A:8");
     }
 }

@@ -153,8 +153,8 @@ class FollowersTest {
         PostgresSettings settings = new PostgresSettings(
                 "freno", new Secret(""), "postgres", Tls.DISABLED, 10e9, 1, List.of(PostgresQuery.Named.SLOTS));
         Moments moments = () -> new Moment(START, 0);
-        var before = (PostgresSettings.Connecting) settings.connector(Duration.ofSeconds(1), moments);
-        var after = (PostgresSettings.Connecting) settings.connector(Duration.ofSeconds(1), moments);
+        var before = (PostgresSettings.StoreConnector) settings.connector(Duration.ofSeconds(1), moments);
+        var after = (PostgresSettings.StoreConnector) settings.connector(Duration.ofSeconds(1), moments);
         Table slot = rows("orders", "f", "reserved", "1000000000", ROOM, "0", null, "0/1");
         before.followers("7").slots(slot, START);
         after.inheritFrom(before);

@@ -66,7 +66,7 @@ class StandbysIT {
 
     private Map<InstanceKey, Follower> ask(SqlConnection primary) {
         try {
-            return standbys.ask(primary, System.nanoTime(), Standbys.Lost.HOLDS_FOR_A_WHILE);
+            return standbys.ask(primary, System.nanoTime(), Standbys.DisconnectPolicy.HOLDS_FOR_A_WHILE);
         } catch (SQLException failed) {
             throw new AssertionError(failed);
         }

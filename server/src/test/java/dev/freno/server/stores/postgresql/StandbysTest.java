@@ -21,7 +21,7 @@ class StandbysTest {
 
     private final Standbys standbys = new Standbys(() -> new Moment(START, 0));
 
-    private Standbys.Lost lost = Standbys.Lost.HOLDS_FOR_A_WHILE;
+    private Standbys.DisconnectPolicy lost = Standbys.DisconnectPolicy.HOLDS_FOR_A_WHILE;
 
     /** Of the primary {@code db1}, with one standby. */
     private Map<InstanceKey, Follower> read(
@@ -116,7 +116,7 @@ class StandbysTest {
 
     @Test
     void read_whenLostStandbysHoldUntilSkipped_stillFailsAfterDays() {
-        lost = Standbys.Lost.HOLDS_UNTIL_SKIPPED;
+        lost = Standbys.DisconnectPolicy.HOLDS_UNTIL_SKIPPED;
         read(0, "1", 10, "db2", "10.0.0.2", 10);
         assertThat(read(300_000, "1", 20, "db3", "10.0.0.3", 20).get(standby("db2")))
                 .matches(gone -> !gone.isAbandoned() && gone.reading() instanceof Failure);

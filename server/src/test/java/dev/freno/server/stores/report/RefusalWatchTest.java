@@ -90,7 +90,7 @@ class RefusalWatchTest {
     void publishAgain_whileARefusalEnds_leavesNothingToDo() {
         observe(BEHIND, 0);
         observe(FINE, 100);
-        watch.publishAgain();
+        watch.republishRefusal();
         observe(FINE, 200);
         assertThat(watch.dueNanos()).isEqualTo(Long.MAX_VALUE);
     }

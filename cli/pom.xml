@@ -39,6 +39,12 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <!-- Annotations of PostgreSQL's driver: the compiler warns of classes whose annotations it does not find. -->
+      <groupId>org.checkerframework</groupId>
+      <artifactId>checker-qual</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -66,7 +66,7 @@ public record ChangePlan(
     }
 
     /**
-     * Asks the database what a task means. Changes no row.
+     * Plans a task from the catalog and the query planner. Changes no row.
      *
      * @throws IllegalArgumentException if the task cannot be done in chunks
      */

@@ -76,7 +76,7 @@ public final class TableKey {
             return type.isEmpty() ? "?" : "CAST(? AS " + type + ")";
         }
 
-        /** For example {@code id > ?}. */
+        /** Compares the column with a parameter, as in {@code id > ?}. */
         String compared(String sign) {
             return name + " " + order.getOrDefault(sign, sign) + " " + place();
         }

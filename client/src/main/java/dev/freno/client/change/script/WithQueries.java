@@ -35,7 +35,7 @@ final class WithQueries {
             if (sql.isKeyword(definitions.get(0).open() + 1, CHANGES)) {
                 return definitions.size() == 1 ? withoutCount(sql, definitions.get(0)) : sql;
             }
-            if (sql.is(with + 1, "RECURSIVE") || hasColumnList(sql, definitions)) {
+            if (sql.is(with + 1, "RECURSIVE") || hasColumnList(sql, definitions) || readsTableThatIsRedefined(sql, definitions)) {
                 return inlineAll(sql, with, definitions);
             }
             Definition first = definitions.get(0);
@@ -73,6 +73,15 @@ final class WithQueries {
 
     private static boolean hasColumnList(Template sql, List<Definition> definitions) {
         return definitions.stream().anyMatch(definition -> sql.is(definition.name() + 1, "("));
+    }
+
+    /** Whether a query reads a table whose name a later query takes. Inlined, the query would read that later query. */
+    private static boolean readsTableThatIsRedefined(Template sql, List<Definition> definitions) {
+        return definitions.stream()
+                .anyMatch(later -> sql.tables().stream()
+                        .anyMatch(use -> use.at() > definitions.get(0).open()
+                                && use.at() < later.name()
+                                && isUseOf(sql, use, sql.unquoted(name(sql, later)))));
     }
 
     /** Each use gets the whole {@code WITH}, since its queries can refer to themselves. */

@@ -67,6 +67,9 @@ class ScriptPostgresIT extends ScriptContract {
                         + " DELETE FROM items WHERE id IN (SELECT n FROM r)",
                 "WITH gone AS (DELETE FROM orders WHERE total < 50 RETURNING *) INSERT INTO old_orders SELECT * FROM gone",
                 "WITH gone AS (DELETE FROM orders WHERE total < 50 RETURNING id) SELECT count(*) FROM gone",
+                "WITH keep AS (SELECT id FROM orders WHERE total < 50), orders AS (SELECT * FROM orders WHERE id < 99)"
+                        + " DELETE FROM items WHERE order_id NOT IN (SELECT id FROM keep)"
+                        + " AND price < (SELECT COUNT(*) FROM orders)",
                 "INSERT INTO totals SELECT customer, 1 FROM orders ON CONFLICT DO NOTHING",
                 "SET app.most = '50'; SET TIME ZONE 'Asia/Tokyo'; UPDATE orders SET note = to_timestamp(id)"
                         + " WHERE total < current_setting('app.most')::int; RESET timezone;"

@@ -230,7 +230,9 @@ final class Joins {
                 continue;
             }
             for (Equality equality : query.equalities(source)) {
-                if (query.isColumn(equality.left(), driver, driverColumn)
+                // With a third table, the bare name from USING (column) can be the column of that table.
+                if ((equality.left().size() > 1 || query.sources.size() == 2)
+                        && query.isColumn(equality.left(), driver, driverColumn)
                         && query.isColumn(equality.right(), source, label.get(0))) {
                     joined.add(item);
                 }

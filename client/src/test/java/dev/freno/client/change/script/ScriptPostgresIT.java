@@ -70,6 +70,8 @@ class ScriptPostgresIT extends ScriptContract {
                 "WITH keep AS (SELECT id FROM orders WHERE total < 50), orders AS (SELECT * FROM orders WHERE id < 99)"
                         + " DELETE FROM items WHERE order_id NOT IN (SELECT id FROM keep)"
                         + " AND price < (SELECT COUNT(*) FROM orders)",
+                "UPDATE orders o SET total = g.n FROM numbers CROSS JOIN LATERAL (SELECT n AS id) m"
+                        + " JOIN (SELECT id, SUM(price) n FROM items GROUP BY id) g USING (id) WHERE m.id = 201 - o.id",
                 "INSERT INTO totals SELECT customer, 1 FROM orders ON CONFLICT DO NOTHING",
                 "SET app.most = '50'; SET TIME ZONE 'Asia/Tokyo'; UPDATE orders SET note = to_timestamp(id)"
                         + " WHERE total < current_setting('app.most')::int; RESET timezone;"

@@ -285,11 +285,23 @@ public final class StatementCheck {
         if (reads(part, -1)) {
             throw refusal(part + proposal(part), "this would change rows outside of the chunk");
         }
+        // A branch that reads no table, such as SELECT 0, 'unknown', leaves no trace in the query plan.
+        long unions = IntStream.range(0, part.tokens.size())
+                .filter(i -> part.isKeyword(i, Set.of("UNION")) && enclosesChunk(part, part.tokens.get(i).group()))
+                .count();
+        if (unions >= chunks) {
+            throw refusal(part, "a branch of the UNION would be repeated in each chunk. Make it a statement of its own");
+        }
         for (int i = 0; chunks > 1 && i < chunks; i++) {
             if (!reads(part, i)) {
                 throw refusal(part, "write {chunk} only once, since related rows can be in different chunks");
             }
         }
+    }
+
+    /** Whether a {@code {chunk}} is within a pair of parentheses; -1 stands for the whole statement. */
+    private static boolean enclosesChunk(Template part, int open) {
+        return open < 0 || part.chunks().stream().anyMatch(chunk -> chunk > open && chunk < part.closing(open));
     }
 
     static boolean needsWholeTable(Template part, int i) {

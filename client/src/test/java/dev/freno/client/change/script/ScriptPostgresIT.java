@@ -153,4 +153,10 @@ class ScriptPostgresIT extends ScriptContract {
                 .asString()
                 .endsWith("plain statement: DELETE FROM orders WHERE " + unused);
     }
+
+    /** The constant row was inserted once for each chunk. */
+    @Test
+    void insert_withAConstantBranchOfAUnion_isRefused() {
+        assertNoAdvice("INSERT INTO totals SELECT id, total FROM orders UNION ALL SELECT 0, 0", "repeated in each chunk");
+    }
 }

@@ -134,6 +134,7 @@ public record ChangePlan(
                 ? SideEffects.of(catalog, table, Event.DELETE, null)
                 : SideEffects.of(catalog, table, Event.UPDATE, assigned);
         Move move = null;
+        boolean hasKnownValues = set != null && dependencies.checkFunctions(table, condition.of(set), assigned);
         if (set != null) {
             new StatementCheck(connection, dialect, key).checkKey(statements.get(0));
             dependencies.checkReads(table, tablesOfNewValues(connection, dialect, chosen.get(0), key));
@@ -149,7 +150,7 @@ public record ChangePlan(
         ConditionAnalysis analysis = dependencies.analyse(key, rows.alias(), condition, effects);
         boolean isIdempotent = analysis.isStable()
                 && (set == null
-                        || (!readsWhatItAssigns(condition.of("UPDATE t SET " + set), assigned)
+                        || (hasKnownValues && !readsWhatItAssigns(condition.of("UPDATE t SET " + set), assigned)
                                 && catalog.triggers(table, Event.UPDATE).isEmpty()));
         boolean hasChildren = set == null && !catalog.foreignKeysTo(table).isEmpty();
         return new ChangePlan(
@@ -218,7 +219,7 @@ public record ChangePlan(
         return tables;
     }
 
-    private static Set<String> assignedColumns(Template update) {
+    static Set<String> assignedColumns(Template update) {
         Set<String> columns = new TreeSet<>();
         for (int at : update.assigned()) {
             List<String> name = update.name(at);

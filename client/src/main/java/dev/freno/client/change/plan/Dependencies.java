@@ -231,6 +231,21 @@ public final class Dependencies {
     }
 
     /**
+     * Refuses an {@code UPDATE} that calls a stored function which reads what the update assigns.
+     *
+     * @return whether the bodies of all functions could be examined
+     */
+    boolean checkFunctions(String table, Template expression, Set<String> assigned) throws SQLException {
+        TableReads reads = TableReads.of(catalog, expression);
+        if (reads.functionMayRead(catalog.family(table), assigned)) {
+            throw new IllegalArgumentException("a function of this statement reads columns of " + shown(table)
+                    + " that the job changes, so the result would depend on the order of the rows."
+                    + " First write the new values into a table of their own");
+        }
+        return reads.hiddenFunction().isEmpty();
+    }
+
+    /**
      * Refuses a delete whose {@code ON DELETE SET NULL} would fire update triggers for rows that a later chunk deletes.
      * The plain statement has deleted those rows by then. MySQL and MariaDB fire no triggers for foreign keys.
      */

@@ -243,6 +243,9 @@ public final class StatementCheck {
             Set<Use> own = part.changed();
             rows = statements.size() == 1 && own.equals(limited) ? RowChange.of(part, key) : null;
             own.forEach(use -> changed.add(use.table()));
+            for (Use use : rows == null && part.is(0, "UPDATE") ? own : Set.<Use>of()) {
+                tables.checkFunctions(use.table(), part.of(part.with(alias -> "TRUE")), ChangePlan.assignedColumns(part));
+            }
             int end = isMove ? part.find(0, "WHERE") : part.tokens.size();
             List<Use> others = part.tables().stream()
                     .filter(use -> use.at() < end)

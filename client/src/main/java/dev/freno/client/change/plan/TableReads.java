@@ -27,6 +27,7 @@ public final class TableReads {
     private final List<Read> reads = new ArrayList<>();
     private final List<String> hiddenViews = new ArrayList<>();
     private final Set<String> followed = new HashSet<>();
+    private final Set<String> wordsOfFunctions = new HashSet<>();
     private String hiddenFunction = "";
     private boolean usesChance;
 
@@ -91,6 +92,7 @@ public final class TableReads {
             if (source == null || SqlWords.executesText(source)) {
                 hiddenFunction = function.name();
             } else if (followed.add(source)) {
+                wordsOfFunctions.addAll(SqlWords.words(source));
                 addNamedIn(source);
                 addCalledIn(source);
             }
@@ -119,6 +121,12 @@ public final class TableReads {
     /** Whether a table of this {@link Catalog#family} may be read. */
     public boolean mayRead(String family) {
         return !isComplete() || reads.stream().anyMatch(read -> read.family().equals(family));
+    }
+
+    /** Whether a stored function reads a table of this family, and names one of these columns. */
+    boolean functionMayRead(String family, Set<String> columns) {
+        return columns.stream().anyMatch(wordsOfFunctions::contains)
+                && reads.stream().anyMatch(read -> read.use() == null && read.family().equals(family));
     }
 
     boolean isEmpty() {

@@ -159,4 +159,13 @@ class ScriptPostgresIT extends ScriptContract {
     void insert_withAConstantBranchOfAUnion_isRefused() {
         assertNoAdvice("INSERT INTO totals SELECT id, total FROM orders UNION ALL SELECT 0, 0", "repeated in each chunk");
     }
+
+    /** Later chunks computed their average from totals that earlier chunks had changed. */
+    @Test
+    void update_byAFunctionThatReadsWhatItChanges_isRefused() throws SQLException {
+        sql("CREATE FUNCTION usual(c INT) RETURNS INT STABLE LANGUAGE sql"
+                + " AS 'SELECT AVG(total) FROM orders WHERE customer = c'");
+        assertNoAdvice("UPDATE orders SET total = usual(customer) WHERE true", "order of the rows");
+        assertSameAsPlain("UPDATE orders SET note = usual(customer) WHERE true");
+    }
 }

@@ -231,6 +231,31 @@ public final class Dependencies {
     }
 
     /**
+     * Refuses a {@code DELETE} without a key list whose condition reads a table that its cascades or triggers change.
+     *
+     * @param name the alias of the table in the statement, or its name
+     */
+    void checkCascades(String table, String name, Template condition) throws SQLException {
+        if (condition.tables().isEmpty()) {
+            return;
+        }
+        List<Effect> effects = SideEffects.of(catalog, table, Event.DELETE, null);
+        for (String text : Conjuncts.of(condition)) {
+            Template conjunct = condition.of(text);
+            Correlation correlation = new Correlation(conjunct, name);
+            for (Read read : TableReads.of(catalog, conjunct).tables()) {
+                for (Effect effect : effects) {
+                    if (read.family().equals(effect.family()) && !readsOwnChildren(correlation, read, effect.foreignKey())) {
+                        throw new IllegalArgumentException("this reads " + shown(read.table()) + ", which "
+                                + effect.cause() + " can change, so the result would depend on the order of the rows."
+                                + " First write the keys of the rows into a table of their own");
+                    }
+                }
+            }
+        }
+    }
+
+    /**
      * Refuses an {@code UPDATE} that calls a stored function which reads what the update assigns.
      *
      * @return whether the bodies of all functions could be examined

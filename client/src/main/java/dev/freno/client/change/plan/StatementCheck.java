@@ -246,6 +246,9 @@ public final class StatementCheck {
             for (Use use : rows == null && part.is(0, "UPDATE") ? own : Set.<Use>of()) {
                 tables.checkFunctions(use.table(), part.of(part.with(alias -> "TRUE")), ChangePlan.assignedColumns(part));
             }
+            if (rows == null && !isMove && part.is(0, "DELETE")) {
+                checkCascades(part);
+            }
             int end = isMove ? part.find(0, "WHERE") : part.tokens.size();
             List<Use> others = part.tables().stream()
                     .filter(use -> use.at() < end)
@@ -268,6 +271,15 @@ public final class StatementCheck {
                             + " for the time. For others, first note in a column which rows are meant");
         }
         return rows;
+    }
+
+    private void checkCascades(Template delete) throws SQLException {
+        Query query = new Query(delete, 0);
+        for (Query.Source target : query.hasWhere() ? query.targets() : List.<Query.Source>of()) {
+            Template condition = delete.of(delete.of(query.condition()).with(alias -> "TRUE"));
+            List<String> name = delete.of(target.qualifier()).name(0);
+            tables.checkCascades(target.table(), name.get(name.size() - 1), condition);
+        }
     }
 
     private void checkLimit(Template part) throws SQLException {

@@ -467,4 +467,12 @@ abstract class StatementsContract {
                 .isThrownBy(() -> changedTable("INSERT INTO archive SELECT * FROM orders WHERE {chunk}"))
                 .withMessageContaining("--table is missing");
     }
+
+    /** The cascade lowered the count that the condition read, and later rows were left. */
+    @Test
+    void check_ofSeveralDeletesThatReadWhatTheirCascadesDelete_refuses() {
+        String first = "DELETE FROM totals WHERE customer IN (SELECT id FROM users WHERE {chunk})";
+        assertRefused("the foreign key", "users", first, "DELETE FROM users WHERE (SELECT COUNT(*) FROM posts) > 5 AND {chunk}");
+        assertAccepted("users", first, "DELETE FROM users WHERE id NOT IN (SELECT author FROM posts) AND {chunk}");
+    }
 }

@@ -150,7 +150,8 @@ public record ChangePlan(
         ConditionAnalysis analysis = dependencies.analyse(key, rows.alias(), condition, effects);
         boolean isIdempotent = analysis.isStable()
                 && (set == null
-                        || (hasKnownValues && !readsWhatItAssigns(condition.of("UPDATE t SET " + set), assigned)
+                        || (hasKnownValues
+                                && !readsWhatItAssigns(condition.of("UPDATE t SET " + set), assigned)
                                 && catalog.triggers(table, Event.UPDATE).isEmpty()));
         boolean hasChildren = set == null && !catalog.foreignKeysTo(table).isEmpty();
         return new ChangePlan(

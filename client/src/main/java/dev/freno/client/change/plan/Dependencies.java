@@ -245,7 +245,8 @@ public final class Dependencies {
             Correlation correlation = new Correlation(conjunct, name);
             for (Read read : TableReads.of(catalog, conjunct).tables()) {
                 for (Effect effect : effects) {
-                    if (read.family().equals(effect.family()) && !readsOwnChildren(correlation, read, effect.foreignKey())) {
+                    if (read.family().equals(effect.family())
+                            && !readsOwnChildren(correlation, read, effect.foreignKey())) {
                         throw new IllegalArgumentException("this reads " + shown(read.table()) + ", which "
                                 + effect.cause() + " can change, so the result would depend on the order of the rows."
                                 + " First write the keys of the rows into a table of their own");

@@ -244,7 +244,8 @@ public final class StatementCheck {
             rows = statements.size() == 1 && own.equals(limited) ? RowChange.of(part, key) : null;
             own.forEach(use -> changed.add(use.table()));
             for (Use use : rows == null && part.is(0, "UPDATE") ? own : Set.<Use>of()) {
-                tables.checkFunctions(use.table(), part.of(part.with(alias -> "TRUE")), ChangePlan.assignedColumns(part));
+                tables.checkFunctions(
+                        use.table(), part.of(part.with(alias -> "TRUE")), ChangePlan.assignedColumns(part));
             }
             if (rows == null && !isMove && part.is(0, "DELETE")) {
                 checkCascades(part);
@@ -302,10 +303,12 @@ public final class StatementCheck {
         }
         // A branch that reads no table, such as SELECT 0, 'unknown', leaves no trace in the query plan.
         long unions = IntStream.range(0, part.tokens.size())
-                .filter(i -> part.isKeyword(i, Set.of("UNION")) && enclosesChunk(part, part.tokens.get(i).group()))
+                .filter(i -> part.isKeyword(i, Set.of("UNION"))
+                        && enclosesChunk(part, part.tokens.get(i).group()))
                 .count();
         if (unions >= chunks) {
-            throw refusal(part, "a branch of the UNION would be repeated in each chunk. Make it a statement of its own");
+            throw refusal(
+                    part, "a branch of the UNION would be repeated in each chunk. Make it a statement of its own");
         }
         for (int i = 0; chunks > 1 && i < chunks; i++) {
             if (!reads(part, i)) {

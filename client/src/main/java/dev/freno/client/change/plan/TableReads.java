@@ -126,7 +126,8 @@ public final class TableReads {
     /** Whether a stored function reads a table of this family, and names one of these columns. */
     boolean functionMayRead(String family, Set<String> columns) {
         return columns.stream().anyMatch(wordsOfFunctions::contains)
-                && reads.stream().anyMatch(read -> read.use() == null && read.family().equals(family));
+                && reads.stream()
+                        .anyMatch(read -> read.use() == null && read.family().equals(family));
     }
 
     boolean isEmpty() {

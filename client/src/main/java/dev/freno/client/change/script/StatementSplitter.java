@@ -280,17 +280,73 @@ final class StatementSplitter {
                         .toList();
         Query lookup = new Query(sql, use.query());
         int open = sql.tokens.get(lookup.verb).group();
-        if (key.size() == 1 && sql.is(open - 1, "IN") && sql.is(open - 2, "NOT")) {
-            return select.isColumn(sql.name(sql.is(open - 4, ".") ? open - 5 : open - 3), copied, key.get(0));
-        }
-        List<Query.Equality> equalities = lookup.sources.stream()
+        Source target = lookup.sources.stream()
                 .filter(source -> source.start() == use.at())
-                .flatMap(source -> lookup.equalities(source).stream())
-                .toList();
-        return !key.isEmpty()
-                && key.stream()
-                        .allMatch(column -> equalities.stream()
-                                .anyMatch(equality -> select.isColumn(equality.left(), copied, column)));
+                .findFirst()
+                .orElse(null);
+        if (key.isEmpty() || target == null) {
+            return false;
+        }
+        if (key.size() == 1 && sql.is(open - 1, "IN") && sql.is(open - 2, "NOT")) {
+            return select.isColumn(sql.name(sql.is(open - 4, ".") ? open - 5 : open - 3), copied, key.get(0))
+                    && isCopy(
+                            lookup,
+                            sql.name(lookup.verb + (sql.is(lookup.verb + 1, "DISTINCT") ? 2 : 1)),
+                            target,
+                            copyOf(key.get(0), select, copied));
+        }
+        List<Query.Equality> equalities = lookup.equalities(target);
+        for (String column : key) {
+            String copy = copyOf(column, select, copied);
+            if (equalities.stream()
+                    .noneMatch(equality -> select.isColumn(equality.left(), copied, column)
+                            && isCopy(lookup, equality.right(), target, copy))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether a name is the column of the target that is filled from a column of the copied table. */
+    private static boolean isCopy(Query lookup, List<String> name, Source target, @Nullable String copy) {
+        return !name.isEmpty() && lookup.isColumn(name, target, copy == null ? name.get(name.size() - 1) : copy);
+    }
+
+    /**
+     * The column that an {@code INSERT … SELECT} fills from a column of the copied table.
+     *
+     * @return empty if there is none; null if columns and values cannot be paired, as after several constants in a row
+     */
+    private @Nullable String copyOf(String column, Query select, Source copied) throws SQLException {
+        Template sql = select.sql;
+        Template.Use into = sql.tables().get(0);
+        int open = into.at() + 2 * sql.name(into.at()).size() - 1;
+        List<String> filled = sql.is(open, "(") && open + 1 < select.verb
+                ? IntStream.iterate(open + 1, i -> i < sql.closing(open), i -> i + 2)
+                        .mapToObj(i -> sql.text(i, i + 1))
+                        .toList()
+                : dialect.columns(connection, into.table());
+        List<List<String>> values = new ArrayList<>();
+        for (Query.Span item :
+                select.items(new Query.Span(select.afterModifiers(), select.find(select.verb, select.where, "FROM")))) {
+            if (sql.is(item.end() - 1, "*")) {
+                dialect.columns(connection, copied.table()).forEach(name -> values.add(List.of(sql.unquoted(name))));
+            } else {
+                List<String> name = sql.name(item.start());
+                int end = item.start() + 2 * name.size() - 1;
+                boolean isPlain = end == item.end() || !sql.name(end).isEmpty(); // with or without a label
+                values.add(isPlain ? name : List.of());
+            }
+        }
+        if (values.size() != filled.size()) {
+            return null;
+        }
+        for (int i = 0; i < filled.size(); i++) {
+            if (select.isColumn(values.get(i), copied, column)) {
+                return sql.unquoted(filled.get(i));
+            }
+        }
+        return "";
     }
 
     /** Throws the refusal of the first task if the engine accepts none. */

@@ -35,7 +35,9 @@ final class WithQueries {
             if (sql.isKeyword(definitions.get(0).open() + 1, CHANGES)) {
                 return definitions.size() == 1 ? withoutCount(sql, definitions.get(0)) : sql;
             }
-            if (sql.is(with + 1, "RECURSIVE") || hasColumnList(sql, definitions) || readsTableThatIsRedefined(sql, definitions)) {
+            if (sql.is(with + 1, "RECURSIVE")
+                    || hasColumnList(sql, definitions)
+                    || readsTableThatIsRedefined(sql, definitions)) {
                 return inlineAll(sql, with, definitions);
             }
             Definition first = definitions.get(0);

@@ -472,7 +472,11 @@ abstract class StatementsContract {
     @Test
     void check_ofSeveralDeletesThatReadWhatTheirCascadesDelete_refuses() {
         String first = "DELETE FROM totals WHERE customer IN (SELECT id FROM users WHERE {chunk})";
-        assertRefused("the foreign key", "users", first, "DELETE FROM users WHERE (SELECT COUNT(*) FROM posts) > 5 AND {chunk}");
+        assertRefused(
+                "the foreign key",
+                "users",
+                first,
+                "DELETE FROM users WHERE (SELECT COUNT(*) FROM posts) > 5 AND {chunk}");
         assertAccepted("users", first, "DELETE FROM users WHERE id NOT IN (SELECT author FROM posts) AND {chunk}");
     }
 }

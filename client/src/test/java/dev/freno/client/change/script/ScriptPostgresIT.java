@@ -157,7 +157,8 @@ class ScriptPostgresIT extends ScriptContract {
     /** The constant row was inserted once for each chunk. */
     @Test
     void insert_withAConstantBranchOfAUnion_isRefused() {
-        assertNoAdvice("INSERT INTO totals SELECT id, total FROM orders UNION ALL SELECT 0, 0", "repeated in each chunk");
+        assertNoAdvice(
+                "INSERT INTO totals SELECT id, total FROM orders UNION ALL SELECT 0, 0", "repeated in each chunk");
     }
 
     /** Later chunks computed their average from totals that earlier chunks had changed. */
@@ -167,5 +168,14 @@ class ScriptPostgresIT extends ScriptContract {
                 + " AS 'SELECT AVG(total) FROM orders WHERE customer = c'");
         assertNoAdvice("UPDATE orders SET total = usual(customer) WHERE true", "order of the rows");
         assertSameAsPlain("UPDATE orders SET note = usual(customer) WHERE true");
+    }
+
+    /** Rows that earlier chunks had inserted kept later ones out. */
+    @Test
+    void insert_thatLooksUpOtherRowsThanItsOwnCopy_isRefused() throws SQLException {
+        String insert = "INSERT INTO totals (total, id) SELECT o.id + 1, o.id FROM orders o WHERE ";
+        assertNoAdvice(insert + "NOT EXISTS (SELECT 1 FROM totals t WHERE t.total = o.id)", "into which it inserts");
+        assertNoAdvice(insert + "o.id NOT IN (SELECT total FROM totals)", "into which it inserts");
+        assertSameAsPlain(insert + "NOT EXISTS (SELECT 1 FROM totals t WHERE t.id = o.id)");
     }
 }

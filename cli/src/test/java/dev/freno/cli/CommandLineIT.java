@@ -71,7 +71,7 @@ class CommandLineIT {
 
     @Test
     void command_withoutHttp_checksTheConfigurationAndPrintsTheUsage() throws IOException {
-        assertThat(outcome(0, "--config", fine()).out()).contains("Usage: freno", "-http");
+        assertThat(outcome(0, "--config", fine()).out()).contains("Usage: freno", "serve");
         assertThat(outcome(1, "--config", wrong()).err()).contains("ListenPort");
     }
 

@@ -118,8 +118,8 @@ final class ForwardingTask {
                         (request.waits() ? SLOW_POLL_INTERVAL : POLL_INTERVAL).toMillis(), id -> runOrFail(this::poll));
         if (Context.isOnEventLoopThread()) {
             runOrFail(this::poll);
-        } else { // Commands arrive on a worker thread. Run on the event loop, or the timer could send the command
-                 // twice.
+        } else {
+            // Commands arrive on a worker thread. Run on the event loop, or the timer could send the command twice.
             shared.vertx().runOnContext(first -> runOrFail(this::poll));
         }
     }

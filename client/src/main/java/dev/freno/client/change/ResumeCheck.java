@@ -10,6 +10,7 @@ import dev.freno.client.change.chunk.ReloadDetector;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Key;
+import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.TableKey;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides whether a run resumes the checkpoint that it has found, starts a new job, or must do neither. */
 final class ResumeCheck {
+    private static final int CLOCK_READINGS = 10;
+
     private ResumeCheck() {}
 
     /**
@@ -50,8 +53,9 @@ final class ResumeCheck {
             }
             case REPORTED -> {
                 // A command that was typed before the report belongs to the job that has just ended.
-                long reportAge = TimeUnit.MICROSECONDS.toNanos(saved.nowMicros() - checkpoint.reportedMicros());
-                return typedNanos != null && reportAge > System.nanoTime() - typedNanos ? null : checkpoint;
+                return typedNanos != null && isTypedAfterReport(connection, dialect, checkpoint, typedNanos)
+                        ? null
+                        : checkpoint;
             }
             case EXPIRED -> problem = "its key list has been removed, because no run touched it for a week";
             default -> problem = problem(connection, dialect, plan, detector, store, checkpoint);
@@ -72,6 +76,22 @@ final class ResumeCheck {
                         + ") is above (" + Key.decoded(at) + ")";
         throw new IllegalStateException("the job that was stopped on " + saved.since() + " cannot resume: " + problem
                 + ". Nothing was changed now. To start at the first row, give the job another name with --name" + rest);
+    }
+
+    /**
+     * Compares the age of the report by the server's clock with the age of the command by this machine's clock. A slow
+     * answer makes the command seem older than it is, so the server's clock is read several times.
+     */
+    private static boolean isTypedAfterReport(
+            Connection connection, Dialect dialect, Checkpoint checkpoint, long typedNanos) throws SQLException {
+        for (int i = 0; i < CLOCK_READINGS; i++) {
+            long nowMicros = Long.parseLong(Sql.text(connection, "SELECT " + dialect.micros()));
+            long commandAge = System.nanoTime() - typedNanos;
+            if (TimeUnit.MICROSECONDS.toNanos(nowMicros - checkpoint.reportedMicros()) > commandAge) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static String problem(

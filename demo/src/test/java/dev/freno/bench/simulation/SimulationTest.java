@@ -32,6 +32,14 @@ class SimulationTest {
         }
     }
 
+    /** Just after a freeze of freno, a stopped relay with a heartbeat passed for the primary, and a check got 200. */
+    @Test
+    void run_whenARelayStopsWhileFrenoIsFrozen_findsNoWrongAnswer() throws InterruptedException {
+        try (Simulation simulation = new Simulation(4553)) {
+            assertNoWrongAnswer(simulation.run(1, NO_LIMIT));
+        }
+    }
+
     private static void assertNoWrongAnswer(Simulation.Failure failure) {
         assertThat(failure)
                 .withFailMessage(() -> "repeat it with: freno bench simulate --histories 1 --seed " + failure.seed()

@@ -149,7 +149,10 @@ record FailoverDetector(StoreFacts store) {
         }
         if (store.isBelow(server, other)) {
             // Replicas that are measured against this server get the source's transactions, too, if it has them all.
-            if (hasAllOfOther && !store.directReplicasOf(server).isEmpty()) {
+            // After a freeze of freno, the source's position can be from before the channel stopped.
+            boolean isCurrent =
+                    other.history().probedNanos() >= server.channelHistory().changedNanos();
+            if (hasAllOfOther && isCurrent && !store.directReplicasOf(server).isEmpty()) {
                 return Relation.REPLACED;
             }
             boolean isStillWriting = isInUse(server) ? wroteRecently(server, other) : wroteLast;

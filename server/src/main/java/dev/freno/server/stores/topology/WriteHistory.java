@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param isProbedOnConnection whether the present connection has returned a position
  * @param lostNanos when the server last became unreachable; {@link Long#MAX_VALUE} if it never did
  * @param ancestorIds the server's own id, and the id of each server that has been its only replication source
+ * @param probedNanos when a probe last returned a position
  */
 public record WriteHistory(
         @Nullable Position position,
@@ -28,29 +29,32 @@ public record WriteHistory(
         LocalWrites localWrites,
         boolean isProbedOnConnection,
         long lostNanos,
-        Set<ServerId> ancestorIds) {
+        Set<ServerId> ancestorIds,
+        long probedNanos) {
     private static final long NEVER_LOST = Long.MAX_VALUE;
 
     public static final WriteHistory UNKNOWN =
-            new WriteHistory(null, null, LocalWrites.NONE, false, NEVER_LOST, Set.of());
+            new WriteHistory(null, null, LocalWrites.NONE, false, NEVER_LOST, Set.of(), ChannelHistory.NEVER);
 
     /** Returns the history after a probe of the replication status or of the position. */
-    public WriteHistory recordPosition(Position executed, String serverId, Circumstances probe, long probedNanos) {
+    public WriteHistory recordPosition(Position executed, String serverId, Circumstances probe, long atNanos) {
         boolean isOfReplicationStatus = probe.isReadOnly() == null;
         return new WriteHistory(
                 executed,
                 isOfReplicationStatus ? executed : replicated,
-                localWrites.recordProbe(executed.writtenBy(serverId), probe, !isProbedOnConnection, probedNanos),
+                localWrites.recordProbe(executed.writtenBy(serverId), probe, !isProbedOnConnection, atNanos),
                 true,
                 lostNanos,
-                ancestorIds);
+                ancestorIds,
+                atNanos);
     }
 
     /**
      * Records the position of an unreachable server as inferred from its replica. The time of the writes is unknown.
      */
     public WriteHistory recordInferredPosition(Position inferred) {
-        return new WriteHistory(inferred, replicated, localWrites, isProbedOnConnection, lostNanos, ancestorIds);
+        return new WriteHistory(
+                inferred, replicated, localWrites, isProbedOnConnection, lostNanos, ancestorIds, probedNanos);
     }
 
     public WriteHistory recordAncestors(Collection<ServerId> servers) {
@@ -59,28 +63,41 @@ public record WriteHistory(
         }
         Set<ServerId> all = new HashSet<>(ancestorIds);
         all.addAll(servers);
-        return new WriteHistory(position, replicated, localWrites, isProbedOnConnection, lostNanos, Set.copyOf(all));
+        return new WriteHistory(
+                position, replicated, localWrites, isProbedOnConnection, lostNanos, Set.copyOf(all), probedNanos);
     }
 
     public WriteHistory recordOutage(long atNanos) {
         return new WriteHistory(
-                position, replicated, localWrites.recordOutage(), isProbedOnConnection, atNanos, ancestorIds);
+                position,
+                replicated,
+                localWrites.recordOutage(),
+                isProbedOnConnection,
+                atNanos,
+                ancestorIds,
+                probedNanos);
     }
 
     /** Returns the history for a new connection. The server may have been restored from a backup in the meantime. */
     public WriteHistory recordReconnect() {
-        return new WriteHistory(position, null, localWrites, false, lostNanos, ancestorIds);
+        return new WriteHistory(position, null, localWrites, false, lostNanos, ancestorIds, probedNanos);
     }
 
     /** Returns the history after a reload. Servers answer again one by one, so old positions must not meet new ones. */
     public WriteHistory recordReload() {
-        return new WriteHistory(null, replicated, localWrites, false, lostNanos, ancestorIds);
+        return new WriteHistory(null, replicated, localWrites, false, lostNanos, ancestorIds, probedNanos);
     }
 
     /** Returns the history after {@code RESET BINARY LOGS AND GTIDS} or {@code RESET MASTER}. */
     public WriteHistory recordLogReset() {
         return new WriteHistory(
-                position, replicated, localWrites.recordLogReset(), isProbedOnConnection, lostNanos, ancestorIds);
+                position,
+                replicated,
+                localWrites.recordLogReset(),
+                isProbedOnConnection,
+                lostNanos,
+                ancestorIds,
+                probedNanos);
     }
 
     /** Returns when freno last saw a write on the server that is not known to be errant. */

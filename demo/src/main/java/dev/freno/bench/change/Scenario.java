@@ -471,7 +471,14 @@ final class Scenario implements AutoCloseable {
             String advice = keptRowsStatement.orElseThrow(
                     () -> Property.TRUE_REPORT.violation("kept rows without advice", story.getLast()));
             story.add("as advised: " + advice);
-            server.shop().execute(EngineRun.splitStatements(advice));
+            try {
+                server.shop().execute(EngineRun.splitStatements(advice));
+            } catch (SQLException refused) {
+                if (!othersHaveWritten || !String.valueOf(refused.getSQLState()).startsWith("23")) {
+                    throw refused;
+                }
+                return; // another session has given a kept row a child, and the foreign key protects it
+            }
             check.checkOnce();
             PropertyCheck.require(check.missedOrders(""), Property.TRUE_REPORT, "missed orders that it did not report");
         }

@@ -39,10 +39,10 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- Annotations of PostgreSQL's driver: the compiler warns of classes whose annotations it does not find. -->
+      <!-- Annotations of PostgreSQL's driver: the compiler warns of classes whose annotations it does not find.
+        With the scope "provided", they would be in the list of licences, but not in the packages. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -27,16 +27,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the effect of a command for its response. Commands may name apps, stores and hosts that do not exist yet,
- * so the description warns if a rule matches nothing, if there was no rule to remove, or if other rules still throttle
- * the app.
+ * Builds the {@code Done} and {@code Warning} texts in the response to a command such as {@code throttle-app}. Commands
+ * may name apps, stores and hosts that do not exist yet, so the texts point out a rule that matches nothing, a removal
+ * that found no rule, and other rules that still throttle the app.
  *
  * @param command the command as it was applied
  * @param before the active rules before the command
  * @param after the active rules after the command
  */
 record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules after) {
-    /** When suggesting a similar name, one typo is tolerated per this many letters. */
+    /** A "Did you mean" suggestion may differ from the given name by one typo per this many letters. */
     private static final int LETTERS_PER_TYPO = 3;
 
     private static final int MAX_TYPOS = 2;
@@ -120,7 +120,8 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
     }
 
     /**
-     * Lists the stores on which an app still has a rule after one was removed, as the operator may not know of them.
+     * Lists the stores on which an app is still throttled or exempt after one of its rules was removed, because the
+     * operator may have overlooked those other rules.
      */
     private static String describeRemainingRules(
             String what, RuleCommand.OfApp ended, Stream<? extends AppRule> rules) {
@@ -135,12 +136,13 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
     }
 
     /**
-     * Lists the throttles that still refuse an app's checks on the command's store, or on any store. The app's own
-     * throttles are included only with {@code withOwn}; those of parents such as {@code all} always are.
+     * Lists the throttles that still refuse an app's checks on the command's store, or on any store if the command has
+     * none. Throttles that the app inherits, such as that of {@code all}, are always listed; the app's own throttles
+     * only if {@code includeOwn} is set.
      */
     private String describeRemainingThrottles(RuleCommand.OfApp command, boolean withOwn) {
         String app = AppName.folded(command.app());
-        // No store has the empty name, so it matches only the rules for all stores.
+        // The empty store name finds the throttles that apply to all stores, because no real store has that name.
         Stream<String> stores = command.store() == null
                 ? Stream.concat(
                         Stream.of(""),
@@ -167,8 +169,8 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
     }
 
     /**
-     * Lists more specific apps with a milder throttle of their own. An operator who throttles {@code all} may not
-     * expect those apps to keep writing.
+     * Lists the apps that a new throttle does not fully affect, because they have their own throttle with a lower
+     * ratio. For example, an operator who throttles {@code all} may not expect that such an app keeps writing.
      */
     private String describeMilderThrottles(RuleCommand.ThrottleApp command, double ratio) {
         String app = AppName.folded(command.app());
@@ -188,7 +190,8 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
     }
 
     /**
-     * Returns the throttle that applies to an app after the command. A null store considers only rules for all stores.
+     * Returns the throttle that applies to an app after the command, or null. If {@code store} is null, only throttles
+     * that apply to all stores are considered.
      */
     private @Nullable Throttle findThrottle(String app, @Nullable String store) {
         return after.match(
@@ -197,7 +200,10 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                 command.origin().atMillis());
     }
 
-    /** Lists the stores that a skip-host command affects, because a name such as {@code slot.cdc} can be in many. */
+    /**
+     * Lists the stores that a {@code skip-host} command affects, because one host name, or one replication slot such as
+     * {@code slot.cdc}, can occur in many stores.
+     */
     private String describeAffectedStores(RuleCommand.SkipHost command) {
         Rules rule = Rules.of(List.of(new SkippedHost(command.host(), Expiry.NEVER, command.origin())));
         return EventText.whereSkipped(node.stores().all().stream()
@@ -241,7 +247,10 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                         || others[0].startsWith(names[0] + ":"));
     }
 
-    /** Returns whether a store has this name, or a fallback store answers for it. Null stands for all stores. */
+    /**
+     * Returns whether a rule for this store name can have an effect: the name is null (all stores), a store has that
+     * name, or a fallback store answers the checks for unknown names.
+     */
     private boolean isStore(@Nullable String store) {
         return store == null
                 || node.stores().all().stream()
@@ -249,7 +258,10 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
                                 || live.state().spec().policy().fallback());
     }
 
-    /** Returns all stores with this name. Rules name a store without its type, so several stores can match. */
+    /**
+     * Returns all stores with this name. A rule has no store type, so it can apply to both {@code mysql/main} and
+     * {@code postgresql/main}.
+     */
     private List<String> storesNamed(@Nullable String store) {
         return node.stores().all().stream()
                 .map(LiveStore::key)
@@ -309,7 +321,10 @@ record CommandEffect(NodeParts node, RuleCommand command, Rules before, Rules af
         return question == null ? sentence : sentence + " " + question;
     }
 
-    /** Returns a "Did you mean" question with a name that extends the given name or differs by a typo, or null. */
+    /**
+     * Returns a "Did you mean" question for a mistyped name, or null if no known name is similar. A known name is
+     * similar if it differs by a typo or only adds a suffix, as {@code db1.example.com} does to {@code db1}.
+     */
     private static @Nullable String suggestName(String given, Collection<String> names, String which) {
         String wanted = given.toLowerCase(Locale.ROOT);
         int most = Math.min(MAX_TYPOS, wanted.length() / LETTERS_PER_TYPO);

@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Submits rule commands to the group, or forwards them to the leader, and builds the HTTP response. Thread-safe. */
+/**
+ * Executes commands that change the rules, such as {@code throttle-app}, and builds their HTTP responses. The leader
+ * commits a command in its group of freno nodes; any other node forwards it to the leader. Thread-safe.
+ */
 public final class CommandRunner {
     private final NodeParts node;
     private final Forwarder forwarder;
@@ -76,8 +79,8 @@ public final class CommandRunner {
     private CommandResult propose(RuleCommand command, RequestContext context) {
         Rules rules = node.group().rules();
         if (rules.size() >= RuleRateLimit.MANY) {
-            // Refuse before proposing: nodes of an older version reserve no room for full throttles, and would apply
-            // it.
+            // Enforce the limit on the number of rules before the command enters the raft log. Nodes of an older
+            // version reserve no room for throttles with ratio 1, and would apply a command that this node refuses.
             String refusal = rules.apply(rules.commandsFor(command).getFirst()).refusal();
             if (refusal != null) {
                 return new CommandResult.Refused(refusal);
@@ -110,8 +113,9 @@ public final class CommandRunner {
     }
 
     /**
-     * Submits commands in order until one fails; there are several if a name is stored in several spellings. A failure
-     * after the first commit is reported as an unknown outcome, because "nothing has changed" would be false.
+     * Submits commands in order until one fails. One request yields several commands if rules exist for several
+     * spellings of a name, such as {@code Archive} and {@code archive}. A failure after the first commit is reported as
+     * an unknown outcome, because "nothing has changed" would be false.
      */
     private CommandResult submit(List<RuleCommand> commands) {
         boolean hasChanged = false;
@@ -159,7 +163,7 @@ public final class CommandRunner {
     }
 
     /**
-     * Reports the result of a command to its client, to the node that forwarded it, and as an event.
+     * Builds the HTTP response to a command, and publishes the command and its outcome as an event.
      *
      * @param before the rules before the command, used to suppress the event for an alert that changes nothing
      */
@@ -206,8 +210,8 @@ public final class CommandRunner {
     }
 
     /**
-     * Builds the response to a committed command. For POST and DELETE, which the original freno lacks, the response
-     * also describes the effect.
+     * Builds the response to a committed command. The response to POST and DELETE describes the command's effect in the
+     * field {@code Done}. GET and HEAD omit that field, for compatibility with the original freno.
      */
     private Answer successResponse(RuleCommand command, HttpMethod method, Rules before) {
         Rules after = node.group().rules().activeAt(node.moments().now().epochMillis());

@@ -32,7 +32,10 @@ final class ControlRoutes {
 
     private static final String STORE = "store";
 
-    /** The original freno's query parameter for the store. Leaders of older versions accept only this name. */
+    /**
+     * The query parameter that limits a rule to one store in the original freno. {@code store} is rewritten to this
+     * name, because a leader that runs an older version accepts no other.
+     */
     private static final String STORE_NAME = "store_name";
 
     private final NodeParts node;
@@ -43,13 +46,16 @@ final class ControlRoutes {
         this.runner = runner;
     }
 
-    /** Parses a request into a command. */
+    /** Converts an HTTP request into the command that changes the rules. */
     @FunctionalInterface
     private interface CommandParser {
         RuleCommand parse(Call call) throws Rejected;
     }
 
-    /** Throttles an app. With neither a ratio nor a TTL, the throttle is reset to a ratio of 1 and the default TTL. */
+    /**
+     * Handles {@code /throttle-app}. If the request has neither a ratio nor a TTL, the app's throttle is reset to the
+     * default TTL and a ratio of 1, which refuses all checks.
+     */
     Answer throttle(Call call) throws Rejected {
         return runCommand(call, Set.of(RATIO, REASON, STORE, TTL), sent -> {
             String ratio = sent.pathOrQuery(RATIO);
@@ -93,7 +99,10 @@ final class ControlRoutes {
                         Parameters.app(sent.parameter("app")), store(sent), runner.origin(sent)));
     }
 
-    /** Skips a host. A host is never skipped permanently: a TTL of 0 means the default, as in the original freno. */
+    /**
+     * Handles {@code /skip-host}, which excludes a host from the metrics. A host is never skipped permanently: a TTL of
+     * 0 means the default of 60 minutes, as in the original freno.
+     */
     Answer skip(Call call) throws Rejected {
         return runCommand(call, Set.of(REASON, TTL), sent -> {
             String ttl = sent.pathOrQuery(TTL);
@@ -141,7 +150,7 @@ final class ControlRoutes {
         return runner.carryOut(withQuery, parser.parse(withQuery));
     }
 
-    /** Appends the fields of a JSON body to a target as query parameters. */
+    /** Appends the fields of a JSON request body to the request's URL as query parameters. */
     private static void addQuery(StringBuilder target, Buffer body, Set<String> allowedKeys) throws Rejected {
         for (Map.Entry<String, @Nullable Object> field :
                 RequestBody.object(body.getBytes()).entrySet()) {

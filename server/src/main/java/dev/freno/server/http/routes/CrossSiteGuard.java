@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Protects against cross-site request forgery and DNS rebinding, in which a page of another site makes a browser send
- * requests to freno. Checks are not inspected, because they change nothing and reveal little.
+ * requests to freno. Requests to {@code /check} are not inspected, because they change nothing and reveal little.
  */
 final class CrossSiteGuard {
     private static final CharSequence FETCH_SITE = HttpHeaders.createOptimized("sec-fetch-site");
@@ -27,7 +27,10 @@ final class CrossSiteGuard {
 
     private CrossSiteGuard() {}
 
-    /** Rejects a request that originates from another web site, with the tests that suit the route's access level. */
+    /**
+     * Rejects a request that a page of another web site has made a browser send. The {@code Host} header is verified
+     * from the access level {@code OBSERVE} upwards, and the origin of the page from {@code OPERATE} upwards.
+     */
     static void rejectCrossSite(NodeParts node, HttpServerRequest request, AccessLevel access) throws Rejected {
         if (access.compareTo(AccessLevel.OBSERVE) >= 0) {
             rejectUnknownHost(node, request);

@@ -40,7 +40,10 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
     /** The maximum number of hosts that an explanation lists by name. Further hosts are only counted. */
     private static final int MAX_HOSTS = 50;
 
-    /** Returns the verdict, a summary to paste into a chat, and the steps of the decision in their order. */
+    /**
+     * Returns the JSON body of {@code /explain}: the check's status code, a summary that can be pasted into a chat, and
+     * the steps of the decision in order.
+     */
     JsonWriter json() {
         String share = explained.isDrawn() && explained.rule() != null
                 ? " This is for the checks that a rule lets through: " + EventText.of(explained.rule()) + "."
@@ -114,7 +117,10 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         };
     }
 
-    /** Returns a sentence about a dormant store, unless the check is refused before it would wait for new values. */
+    /**
+     * Returns a sentence that reports the store as dormant (not checked for a minute, so a check first waits for fresh
+     * values). Returns an empty string if the store is active, or if the verdict does not depend on its metrics.
+     */
     private String describeDormancy() {
         return report != null
                         && report.dormant()
@@ -145,7 +151,10 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
                         : "");
     }
 
-    /** Writes the steps that explain a store: each metric, its hosts, and the inventory that lists them. */
+    /**
+     * Writes the steps of the {@code /explain} response that concern the store: each metric, the value of each host,
+     * and the inventory from which the hosts were discovered.
+     */
     private void putStore(JsonWriter json, StoreReport store) {
         List<MetricSpec> metrics = store.state().spec().metrics();
         List<Finding> findings =
@@ -193,7 +202,7 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
         }
     }
 
-    /** Describes a finding with an initial capital letter, unless the text starts with a host name. */
+    /** Describes a metric's result as a sentence. The first letter is capitalized unless it belongs to a host name. */
     private String describeAsSentence(Finding finding) {
         String text = describeFinding(finding);
         return text.startsWith(finding.host() + " ") ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
@@ -289,8 +298,8 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
     }
 
     /**
-     * Describes a value, worded to follow the host's name. For a consumer such as a replication slot, the note comes
-     * before the number because it is more informative.
+     * Describes a measured value in words that follow the host's name, such as "is 3 s behind". For a consumer such as
+     * a replication slot, the probe's note comes before the number, because the note is more informative.
      */
     private static String describeValue(double value, @Nullable MetricSpec metric, @Nullable Note note) {
         String amount = EventText.amount(value, metric == null ? null : metric.unit());

@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 public final class NodeRoutes {
     private static final int DECIMALS = 6;
     private static final int BRIEF_DECIMALS = 3;
-    /** The maximum number of errors reported for a refused configuration. A broken file can have thousands. */
+    /** The maximum number of errors that are listed for a rejected configuration. A broken file can have thousands. */
     private static final int MAX_REASONS = 20;
 
     private final Answer leads = Answer.json(JsonWriter.of("HTTP 200"));
@@ -60,7 +60,10 @@ public final class NodeRoutes {
         return Answer.json(JsonWriter.of(node.hostName()));
     }
 
-    /** Lists the nodes of the group, omitting unknown fields. With {@code look=true}, blocks while they are queried. */
+    /**
+     * Handles {@code /group}: lists the freno nodes of the group, omitting fields whose value is unknown. With
+     * {@code look=true}, the method also queries each node for its raft state, and blocks meanwhile.
+     */
     Answer members(Call call) throws Rejected {
         GroupReport report = "true".equals(call.query("look")) ? node.group().look() : null;
         JsonWriter json = JsonWriter.object()
@@ -91,7 +94,7 @@ public final class NodeRoutes {
                 .putKnown("ClockAheadMillis", ahead == null ? null : ahead.toMillis());
     }
 
-    /** Writes the state that each node has just reported, for {@code freno group status}. */
+    /** Writes each node's raft state (role, term, commit index, members) as JSON, for {@code freno group status}. */
     private static void putReport(JsonWriter json, GroupReport report) {
         json.putKnown("LeaderHttp", report.leaderHttp()).openArray("Nodes");
         report.nodes().forEach((name, state) -> {
@@ -117,7 +120,10 @@ public final class NodeRoutes {
         json.closeArray();
     }
 
-    /** Writes the {@code Configuration} object, which shows whether the node is running what its files contain. */
+    /**
+     * Writes the JSON object {@code Configuration}: which configuration files were read and when, why a reload was
+     * rejected, and which changes take effect only after a restart.
+     */
     public static JsonWriter putConfiguration(JsonWriter json, ConfigStatus status) {
         return json.openObject("Configuration")
                 .put("Files", status.files())
@@ -154,7 +160,7 @@ public final class NodeRoutes {
                 .put("Domain", node.config().identity().domain())
                 .put("ShareDomain", node.config().identity().shareDomain())
                 .put("ShareDomainServices", leaders)
-                // The list includes this node, as in the original freno.
+                // ShareDomainServicesList includes this node itself, as in the original freno.
                 .put(
                         "ShareDomainServicesList",
                         leaders == null

@@ -52,7 +52,10 @@ public final class RouteTable {
     /** The number of threads for requests that wait for other nodes. Further requests are queued. */
     private static final int MAX_WAITING = 32;
 
-    /** The maximum number of concurrent commands, equal to the number that can be forwarded. Each blocks one thread. */
+    /**
+     * The maximum number of commands such as {@code throttle-app} that run at once, each on its own thread. It equals
+     * the number of commands that a node can forward to the leader at once.
+     */
     public static final int MAX_COMMANDS = Forwarder.Limits.DEFAULT.commands();
 
     private final WorkerExecutor reports;
@@ -68,15 +71,15 @@ public final class RouteTable {
     private final List<Route> routes = new ArrayList<>();
 
     /**
-     * Handles a request asynchronously on an event loop, and must not block. It is meant for streaming responses; other
-     * routes implement {@link Reply}.
+     * Handles an HTTP request asynchronously on an event loop, and must not block. It is meant for streaming responses;
+     * other routes implement {@link Reply}.
      */
     @FunctionalInterface
     public interface Handler {
         Future<Answer> handle(Call call) throws Rejected;
     }
 
-    /** Computes the complete response to one request. */
+    /** Computes the complete response to one HTTP request, and returns it synchronously. */
     @FunctionalInterface
     public interface Reply {
         Answer to(Call call) throws Rejected;
@@ -90,7 +93,7 @@ public final class RouteTable {
      * @param body the body of a command; empty for any other request
      */
     public record Call(Map<String, String> parameters, String target, RequestContext context, Buffer body) {
-        /** Returns a copy of this call with another target and no body. */
+        /** Returns a copy of this request with a different path and query, and with an empty body. */
         public Call with(String other) {
             return new Call(parameters, other, context, Buffer.buffer());
         }
@@ -164,8 +167,8 @@ public final class RouteTable {
         reply("/consensus/state", OBSERVE, call -> nodeRoutes.state());
         reply("/consensus/status", OBSERVE, call -> nodeRoutes.status());
         reply("/hostname", OBSERVE, call -> nodeRoutes.hostName());
-        // Checks are answered before this table is consulted. These entries provide their access level and their line
-        // in /help, so only a malformed check reaches them.
+        // Valid /check requests are answered before the route table is consulted, so only a malformed check reaches
+        // these handlers. The entries exist to define the access level of checks and to list them in /help.
         reply("/check/:app/:storeType/:storeName", ASK, call -> Answer.NOT_FOUND);
         reply("/check-if-exists/:app/:storeType/:storeName", ASK, call -> Answer.NOT_FOUND);
         reply("/check-read/:app/:storeType/:storeName/:threshold", ASK, call -> Answer.NOT_FOUND);
@@ -210,7 +213,10 @@ public final class RouteTable {
         add(pattern, access, call -> Future.succeededFuture(reply.to(call)));
     }
 
-    /** Adds a route whose response grows with the number of stores, rules or apps. It runs on the report thread. */
+    /**
+     * Adds a GET route whose response grows with the number of stores, rules or apps, such as {@code /stores}. The
+     * handler runs on the single report thread, so that it does not delay checks on the event loop.
+     */
     public void report(String pattern, AccessLevel access, Reply reply) {
         add(
                 pattern,
@@ -272,7 +278,8 @@ public final class RouteTable {
                 .filter(segment -> segment.startsWith(":"))
                 .map(segment -> segment.substring(1))
                 .toList();
-        // An empty parameter matches, so that it gets a helpful error, but not in the last segment.
+        // An empty path parameter, as in /throttle-app//ttl/30, matches the route, so that the client gets a helpful
+        // error instead of 404. The parameter in the last segment must not be empty.
         String path =
                 pattern.replace(".", "\\.").replaceFirst(":[^/]+$", "([^/]+)").replaceAll(":[^/]+", "([^/]*)");
         routes.add(new Route(pattern, access, parameters, Pattern.compile(path), handlers));
@@ -298,19 +305,25 @@ public final class RouteTable {
     }
 
     /**
-     * Builds a response from the history on a separate thread, so that slow history queries do not delay monitoring and
-     * other nodes. Blocks, so it must not be called on an event loop.
+     * Builds a response from the recorded metric history on a dedicated thread, so that slow history queries do not
+     * delay the reports that monitoring and other nodes request. Blocks, so it must not be called on an event loop.
      */
     public <T> T makeOfPast(Callable<T> report) throws Rejected {
         return await(historyThread.executeBlocking(report, false));
     }
 
-    /** Queries the selected other nodes and waits for their replies, unless the request has {@code nodes=this}. */
+    /**
+     * Sends a request to the selected other freno nodes and waits for their replies. Returns an empty list if the
+     * client has limited its request to this node with {@code nodes=this}.
+     */
     public List<OtherNodes.PeerReply> askOthers(Call call, String target, Predicate<Member> selected) throws Rejected {
         return "this".equals(call.query("nodes")) ? List.of() : await(others.ask(call.context(), target, selected));
     }
 
-    /** Blocks until a future completes, which must have its own timeout. Must not be called on an event loop. */
+    /**
+     * Blocks until the future completes. This method has no timeout, so the future needs its own. Must not be called on
+     * an event loop.
+     */
     static <T> T await(Future<T> future) throws Rejected {
         try {
             return Objects.requireNonNull(
@@ -323,7 +336,10 @@ public final class RouteTable {
         }
     }
 
-    /** Writes a JSON object that reports a node whose data for a time range is missing, and why. */
+    /**
+     * Writes a JSON object that marks a gap in a report: the node whose data is missing, the time range, and the
+     * reason.
+     */
     public static void putMissing(JsonWriter json, String node, long fromMillis, long toMillis, String why) {
         json.openObject()
                 .put("Node", node)
@@ -340,7 +356,7 @@ public final class RouteTable {
         return Answer.json(JsonWriter.of("true".equals(call.query("levels")) ? levels : levels.keySet()));
     }
 
-    /** Dispatches a request to its route. {@code target} is the path and query as sent. */
+    /** Dispatches an HTTP request to the handler of its route. {@code target} is the path and query, not decoded. */
     public Future<Answer> answer(String target, RequestContext context) throws Rejected {
         HttpMethod method = context.request().method();
         boolean asksForMethods = HttpMethod.OPTIONS.equals(method);
@@ -376,8 +392,8 @@ public final class RouteTable {
     }
 
     /**
-     * Returns the access level that a target requires, for any method. An unknown path requires the observe level, so
-     * that only authorized clients learn which paths exist.
+     * Returns the access level that a URL path requires, for any HTTP method. An unknown path requires {@code OBSERVE},
+     * so that only authorized clients can find out which paths exist.
      */
     public AccessLevel level(String target) {
         if (target.equals(TargetText.WHOLE_SERVER)) {

@@ -11,14 +11,15 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the rate at which one client can add rules once there are {@link #MANY}: a burst of {@link #AT_ONCE}, and then
- * one per {@link #EACH}. Changing or removing a rule is not limited. A client is identified by its login, or else by
- * its address; for IPv6 by its /64 network, because one host can use any address in it.
+ * Limits the rate at which one client can add rules, such as throttles, once {@link #MANY} rules exist: a burst of
+ * {@link #AT_ONCE} rules, and then one per {@link #EACH}. Changing or removing a rule is not limited. A client is
+ * identified by its login, or else by its address; for IPv6 by its /64 network, because one host can use any address in
+ * that network.
  *
  * <p>Thread-safe.
  */
 final class RuleRateLimit {
-    /** The number of rules from which the rate limit applies. Below it, scripts may add rules as fast as they like. */
+    /** Adding rules is rate-limited only once this many rules exist. Until then, scripts may add rules at any speed. */
     static final int MANY = 1_000;
 
     /** How many rules a client may add in a burst. A legitimate script may throttle several hundred apps. */
@@ -35,7 +36,7 @@ final class RuleRateLimit {
 
     private final Moments moments;
 
-    /** For each client, the time at which its full burst allowance is restored. */
+    /** For each client, the time in nanoseconds at which the client may again add a full burst of rules. */
     private final Cache<String, AtomicLong> restedAt;
 
     RuleRateLimit(Moments moments) {

@@ -34,8 +34,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes {@code /stores} and {@code /explain}. {@code /stores} shows this node's own view even on a follower: each
- * store's verdict, its metrics with their hosts, and its inventory. Fields without a value are omitted.
+ * Handles {@code /stores} and {@code /explain}. {@code /stores} is never forwarded to the leader. It shows what this
+ * node has measured: each store's check result, its metrics with the value of each host, and the state of host
+ * discovery. Fields without a value are omitted.
  */
 final class StoreRoutes {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -70,7 +71,7 @@ final class StoreRoutes {
 
     /**
      * Explains how a check would be answered, without side effects such as counting it. The request is forwarded to the
-     * leader like a check; if no leader is reachable, this node explains its own view.
+     * leader like a check; if no leader is reachable, this node explains the check from its own measurements.
      */
     Answer explain(Call call) throws Rejected {
         CheckRequest check = node.checker()
@@ -86,7 +87,8 @@ final class StoreRoutes {
         if (!node.group().isLeading() && forwarder.mayForward(request)) {
             Result passed = RouteTable.await(forwarder.pass(
                     AccessLevel.OBSERVE, TargetText.originForm(request.uri()), Duration.ZERO, call.context()));
-            // Without a group secret, the leader rejects this node's local token, so explain the local view.
+            // A local token is valid only on this node, so in a group without a secret the leader responds with 401. In
+            // that case, explain the check from this node's own measurements.
             if (passed instanceof Result.Answered answered
                     && (answered.answer().status() != HttpResponseStatus.UNAUTHORIZED.code()
                             || call.context().caller().source() != Caller.Source.LOCAL_TOKEN)) {

@@ -15,7 +15,10 @@ import org.slf4j.LoggerFactory;
  * connections. Thread-safe.
  */
 final class FailureLog {
-    /** Within this period, each kind of bug is logged once, and all broken connections are summarized in one line. */
+    /**
+     * The rate limit of the failure log: within this period, each kind of unexpected exception is logged once, and all
+     * broken client connections are summarized in one line.
+     */
     static final Duration WINDOW = Duration.ofMinutes(1);
 
     static final int MAX_KINDS = 100;
@@ -39,7 +42,10 @@ final class FailureLog {
         }
     }
 
-    /** Returns whether this kind of bug may be logged now, and if so suppresses it for the next {@link #WINDOW}. */
+    /**
+     * Returns whether this kind of exception (its class and the place where it was thrown) may be logged now. If so,
+     * the same kind is suppressed for the next {@link #WINDOW}.
+     */
     synchronized boolean isDue(String kind) {
         long now = moments.now().nanos();
         quietUntil.values().removeIf(until -> until <= now);

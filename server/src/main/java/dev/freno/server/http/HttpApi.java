@@ -32,19 +32,19 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Thread-safe. {@link #start} and {@link #close} do not block; their futures complete when the work is done.
  */
 public final class HttpApi {
-    /** How many requests an HTTP/2 connection may cancel in 30 s. */
+    /** How many streams the client of an HTTP/2 connection may cancel with {@code RST_STREAM} within 30 s. */
     private static final int RESETS = 10_000;
 
     private static final String ANY_IPV6 = "::";
     private static final String ANY_IPV4 = "0.0.0.0";
 
     /**
-     * Makes negative port numbers unique, because Vert.x gives the same free port to all servers that use the same
-     * negative number.
+     * Gives each HTTP server that asks for any free port its own negative port number. Vert.x treats a negative number
+     * as "any free port", but lets all servers with the same negative number share that port.
      */
     private static final AtomicInteger FREE_PORTS = new AtomicInteger();
 
-    /** The total number of bytes that the bodies of unanswered alert webhooks may occupy. */
+    /** The memory budget, in bytes, for the request bodies of all alert webhooks that have not been answered yet. */
     private static final int MAX_LARGE_BODIES = 16 << 20;
 
     private static final int PROCESSORS_PER_LOOP = 4;
@@ -95,7 +95,8 @@ public final class HttpApi {
                 .setMaxInitialLineLength(limits.maxLine())
                 .setMaxHeaderSize(limits.maxHeaders())
                 .setHandle100ContinueAutomatically(true)
-                // A proxy multiplexes many clients on one connection, and resets a stream for each that gives up.
+                // Raise the limit on RST_STREAM frames: a proxy multiplexes many clients on one HTTP/2 connection, and
+                // resets a stream for each client that gives up.
                 .setHttp2RstFloodMaxRstFramePerWindow(RESETS)
                 .setInitialSettings(new Http2Settings()
                         .setMaxConcurrentStreams(HttpLimits.STREAMS_PER_CONNECTION)

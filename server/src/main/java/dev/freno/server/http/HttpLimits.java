@@ -27,7 +27,7 @@ public record HttpLimits(
     /** A generous estimate of the heap memory that one idle connection uses, in bytes. */
     private static final int BYTES_PER_CONNECTION = 16 << 10;
 
-    /** The buffer budget for incomplete requests, in bytes per allowed connection. */
+    /** The memory for buffering incomplete HTTP requests, in bytes per allowed connection. */
     private static final int HELD_PER_CONNECTION = 4 << 10;
 
     private static final int CONNECTIONS_PER_STREAM = 4;

@@ -70,7 +70,10 @@ final class HttpLoop extends VerticleBase {
     private final FastCheckHandler.Loop fastChecks;
     private volatile @Nullable HttpServer server;
 
-    /** Creates one of {@code loops} event loops that share the same server options. */
+    /**
+     * Creates one of the HTTP server's event loops. {@code loops} is their total number, by which the limits are
+     * divided.
+     */
     HttpLoop(HttpApi api, HttpServerOptions options, int loops) {
         this.api = api;
         this.options = options;
@@ -126,7 +129,7 @@ final class HttpLoop extends VerticleBase {
         }
     }
 
-    /** Sets up a connection once it has sent its first bytes or completed the TLS handshake. */
+    /** Sets up a client connection once the client has sent its first bytes or completed the TLS handshake. */
     private void onOpened(HttpConnection connection) {
         clients.opened(connection);
         ChannelPipeline pipeline = ((ConnectionBase) connection).channel().pipeline();
@@ -193,7 +196,7 @@ final class HttpLoop extends VerticleBase {
                 throw Rejected.badInput("a request of HTTP/1.1 needs one Host header");
             }
             String target = TargetText.originForm(request.uri());
-            // Checks skip the route lookup, because they all need the same access level.
+            // Checks skip the route lookup, because all /check paths need the same access level.
             AccessLevel needed = target.startsWith(CheckTarget.CHECK) ? AccessLevel.ASK : api.routes.level(target);
             callers.authenticate(context, needed)
                     .onSuccess(caller -> answer(context.by(caller), target, needed))
@@ -260,8 +263,8 @@ final class HttpLoop extends VerticleBase {
     }
 
     /**
-     * Sends a response if it fits into the memory budget for unread responses, and otherwise status 503. Responses to
-     * checks bypass this budget, because they are small and have priority.
+     * Sends a response if its body fits into the memory budget for responses that clients have not read yet, and
+     * otherwise sends status 503. Responses to checks do not use this method, because they are small and have priority.
      */
     private void send(HttpServerRequest request, Answer answer) {
         Buffer body = HttpMethod.HEAD.equals(request.method()) ? null : answer.body();

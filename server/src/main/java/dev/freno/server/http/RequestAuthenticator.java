@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * logins and commands. Confined to one event loop.
  */
 final class RequestAuthenticator {
-    /** The maximum number of characters of client-supplied text that an event quotes. */
+    /** The maximum number of characters of a client's user name or URL that are copied into an event. */
     private static final int MAX_TEXT = 500;
 
     private final AccessControl access;
@@ -92,7 +92,9 @@ final class RequestAuthenticator {
         }
     }
 
-    /** Publishes an event for a refused login. */
+    /**
+     * Publishes a {@code LoginRefused} event if a client's credentials were rejected, for example for a wrong password.
+     */
     void loginRefused(RequestContext context, Throwable failure) {
         if (failure instanceof Rejected rejected) {
             String name = nameIn(context.request().getHeader(HttpHeaders.AUTHORIZATION));

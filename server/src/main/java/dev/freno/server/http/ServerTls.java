@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  */
 final class ServerTls {
     /**
-     * How often the certificate files are polled. A changed file is read once it has been stable for one more interval.
+     * How often the TLS certificate files are polled for changes. A changed file is loaded only after it has stayed the
+     * same for one more interval, so that a half-written file is not used.
      */
     static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 

@@ -1,6 +1,6 @@
 /**
- * The HTTP API: routes, status codes and bodies. It converts verdicts and command results into responses, but decides
- * no check itself.
+ * The HTTP API: routes, status codes and bodies. This code converts the results of checks and commands into responses;
+ * whether an app may write is decided elsewhere.
  *
  * <p>This package contains the server: {@link dev.freno.server.http.HttpApi} and its event loops, which share the port.
  * For example, an event loop passes {@code GET /check/archive/mysql/main1} to the package {@code check}, and

@@ -9,8 +9,8 @@ import dev.freno.server.stores.report.StoreReport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cause of a refused check and its remedy. It is shown in explanations, and the tables of {@code docs/messages.md}
- * are generated from it. Commands and names are in backticks.
+ * The cause of a refused check and its remedy. {@code /explain} shows the remedy, and the tables of
+ * {@code docs/messages.md} are generated from both texts. Commands and names are in backticks.
  *
  * @param cause why the check was refused; empty if it was allowed
  */

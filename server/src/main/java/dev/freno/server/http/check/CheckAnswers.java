@@ -32,7 +32,10 @@ public final class CheckAnswers {
             DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.ENGLISH);
     private static final long MILLIS_PER_SECOND = 1000;
 
-    /** The cached responses to HEAD for the current second, shared by all connections of the event loop. */
+    /**
+     * The encoded status lines and headers of check responses, which are complete responses to HEAD. They are cached
+     * for one second because of the {@code Date} header, and shared by all connections of the event loop.
+     */
     private final Map<HeaderKey, ByteBuf> heads = new HashMap<>();
 
     private long epochSecond = Long.MIN_VALUE;
@@ -42,8 +45,9 @@ public final class CheckAnswers {
     private record HeaderKey(HttpResponseStatus status, int retryAfter) {}
 
     /**
-     * The most recent response to GET for a store with one metric and no required stores. The age in {@code finding} is
-     * in milliseconds.
+     * The most recently encoded response to a GET check, kept so that identical checks can reuse its bytes. Only
+     * responses for a store with one metric and no required stores are cached. The age in {@code finding} is in
+     * milliseconds.
      */
     private record CachedResponse(
             HeaderKey head, String type, String name, Reason reason, Finding finding, ByteBuf answer) {}
@@ -61,7 +65,7 @@ public final class CheckAnswers {
     }
 
     /**
-     * Returns the response to a check, as a buffer that may be written once.
+     * Returns the encoded HTTP response to a check, as a buffer that may be written to a connection once.
      *
      * @param retryAfter the value of the {@code Retry-After} header in seconds; 0 omits the header
      * @param check the check that was decided, which names the fallback store if that store answered; null for HEAD

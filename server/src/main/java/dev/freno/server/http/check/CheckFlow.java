@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Answers a check that arrives through Vert.x, including waiting for permission and forwarding to the leader.
- * {@link FastCheckHandler} is a shortcut to the same answer for simple checks that need not wait.
+ * Answers a check that arrives through Vert.x. Unlike {@link FastCheckHandler}, which is a shortcut for simple checks,
+ * this class can hold a check until the app may write ({@code ?wait=5s}) and can forward it to the leader.
  *
  * <p>Confined to one event loop.
  */
@@ -42,7 +42,9 @@ public final class CheckFlow {
     private final Forwarder forwarder;
     private final CheckTimer timer;
 
-    /** Creates the flow for one event loop. All loops of the node share {@code waiting} and {@code forwarder}. */
+    /**
+     * Creates the check handler of one event loop. All event loops share {@code waitingChecks} and {@code forwarder}.
+     */
     public CheckFlow(NodeParts node, WaitingChecks waiting, Forwarder forwarder) {
         this.node = node;
         this.checker = node.checker();
@@ -52,7 +54,7 @@ public final class CheckFlow {
     }
 
     /**
-     * Answers a check, at once or within a bounded time.
+     * Answers a check at once, or within a bounded time if the client is willing to wait until the app may write.
      *
      * @param wait how long the client is willing to wait for the check to be allowed
      * @return fails with {@link Rejected} if the request is too long to be forwarded to the leader, and otherwise only
@@ -98,7 +100,8 @@ public final class CheckFlow {
             }
             long nowNanos = checker.now().nanos();
             Duration rest = Duration.ofNanos(Math.max(0, untilNanos - nowNanos));
-            // A second forwarding happens only if this node gained and lost leadership in the meantime.
+            // A check is forwarded a second time only if this node gained and lost leadership in the meantime, and only
+            // if at least half of the time allowed for finding a leader remains.
             boolean isLate = nowNanos >= untilNanos + Forwarder.ELECTION.toNanos() / 2;
             if (!(verdict instanceof Verdict.NoLeader) || !forwarder.mayForward(request) || (wasForwarded && isLate)) {
                 return Future.succeededFuture(recordAndRespond(check, verdict, context));
@@ -117,8 +120,8 @@ public final class CheckFlow {
     }
 
     /**
-     * Counts the check, records its app as recently seen, and builds the response. {@link FastCheckHandler} has its own
-     * version of these steps.
+     * Counts a check in the metrics, records its app for {@code /recent-apps}, and builds the HTTP response.
+     * {@link FastCheckHandler} has its own version of these steps.
      */
     private Answer recordAndRespond(CheckRequest check, Verdict verdict, RequestContext context) {
         HttpServerRequest request = context.request();
@@ -147,7 +150,8 @@ public final class CheckFlow {
         if (wantsLoad && verdict instanceof Verdict.Measured measured && measured.hasLoad()) {
             headers.put(NodeProtocol.LOAD, Double.toString(measured.load()));
         } else if (wantsLoad && verdict instanceof Verdict.Exempt) {
-            // An exempt app need not slow down, so its load is 0, as in the body.
+            // An app that is exempt from throttling need not slow down, so the load header reports 0, as the JSON body
+            // does.
             headers.put(NodeProtocol.LOAD, "0.0");
         }
         int status = VerdictText.status(verdict).code();

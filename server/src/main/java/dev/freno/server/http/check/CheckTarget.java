@@ -24,7 +24,7 @@ public final class CheckTarget {
     private CheckTarget() {}
 
     /**
-     * Parses a request target into a check, or returns null if the target is not a check.
+     * Parses the URL of an HTTP request into a check, or returns null if the URL is not that of a check.
      *
      * @param target the path and query as sent
      * @throws Rejected if the target is a check with an invalid parameter
@@ -74,8 +74,8 @@ public final class CheckTarget {
     }
 
     /**
-     * Returns whether the query has a {@code wait} or {@code load} parameter, valid or not, which rules out the fast
-     * path.
+     * Returns whether a check's URL has a {@code wait} or {@code load} parameter, valid or not.
+     * {@link FastCheckHandler} leaves such checks to Vert.x.
      */
     static boolean hasWaitOrLoad(String target) throws Rejected {
         int end = TargetText.pathEnd(target);

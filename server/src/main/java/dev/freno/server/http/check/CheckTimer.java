@@ -33,7 +33,8 @@ final class CheckTimer {
     }
 
     /**
-     * Cancels the measurement of a request that is not a check or is answered elsewhere, and samples the next instead.
+     * Cancels the latency measurement of a request that is not a check or is handed over to Vert.x. If that request was
+     * being sampled, the next one is sampled instead.
      */
     void cancel(long begunNanos) {
         if (begunNanos != NOT_TIMED) {

@@ -43,8 +43,9 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     private static final long MILLIS_PER_SECOND = 1000;
 
     /**
-     * Passed to Vert.x at the handover. HTTP/1.1 ignores an empty line before a request, but it stops Vert.x from
-     * accepting an HTTP/2 preface in the middle of the connection.
+     * An empty line that is passed to Vert.x when it takes over a connection on which checks were already answered.
+     * HTTP/1.1 ignores an empty line before a request, but the line stops Vert.x from accepting an HTTP/2 preface in
+     * the middle of the connection.
      */
     private static final ByteBuf EMPTY_LINE = Unpooled.unreleasableBuffer(
             Unpooled.wrappedBuffer("\r\n".getBytes(StandardCharsets.US_ASCII)).asReadOnly());
@@ -56,7 +57,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     private boolean unsent;
     private long begunNanos = CheckTimer.NOT_TIMED;
 
-    /** The connection's previous check. Its parsed form and authorization are reused if the client repeats it. */
+    /**
+     * The previous check on this connection. If the client sends the same bytes again, they need not be parsed and
+     * authorized again.
+     */
     private @Nullable PlainCheck last;
 
     private CheckCounters.@Nullable Tally tally;
@@ -71,7 +75,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         private final byte[] scratch;
         private final CheckTimer timer;
 
-        /** Creates the shared state. Requests of more than {@code longest} bytes are left to Vert.x. */
+        /**
+         * Creates the state that the handlers of one event loop share. Requests of more than {@code maxRequestBytes}
+         * are left to Vert.x.
+         */
         public Loop(NodeParts node, CheckAnswers answers, ClientConnections clients, int longest) {
             this.node = node;
             this.answers = answers;
@@ -107,7 +114,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         bytes.release();
     }
 
-    /** Returns whether the client is reading its responses. A client that is not is handed over to Vert.x. */
+    /**
+     * Returns whether the client reads its responses fast enough for the socket to be writable. If not, the caller
+     * hands the connection over to Vert.x.
+     */
     private boolean isClientReading(ChannelHandlerContext ctx) {
         if (!ctx.channel().isWritable()) {
             flushResponses(ctx);
@@ -128,8 +138,8 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Returns the response to a check, or null if Vert.x must handle it. After an exception, Vert.x handles the request
-     * again and reports the bug.
+     * Returns the response to a check, or null if Vert.x must handle the check. An exception also yields null, so that
+     * Vert.x handles the request again and logs the error.
      */
     private @Nullable ByteBuf answer(PlainCheck plain, ByteBufAllocator buffers) {
         try {
@@ -140,8 +150,8 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Performs the steps of {@link CheckFlow} for a check that need not wait. Returns null if the check needs new
-     * readings, a full authentication or the leader.
+     * Decides and counts a check as {@link CheckFlow} does, and returns the encoded response. Returns null if the check
+     * must wait for fresh metric values, needs a full authentication, or must be forwarded to the leader.
      */
     private @Nullable ByteBuf decide(PlainCheck plain, ByteBufAllocator buffers) {
         Checker checker = loop.node.checker();
@@ -154,7 +164,8 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         if (verdict instanceof Verdict.NoLeader) {
             return null;
         }
-        // For a repeated check, do this bookkeeping only once a second. A reload may have changed the stores since.
+        // If a client repeats the same check, record its app and look up its counters only once a second. The lookup is
+        // not cached for longer, because a configuration reload may change the stores.
         long second = now.epochMillis() / MILLIS_PER_SECOND;
         if (tally == null || second != notedSecond) {
             notedSecond = second;
@@ -217,7 +228,7 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
 
     /**
      * A check in the form that most clients send: a complete HTTP/1.1 GET or HEAD request without a body or special
-     * headers. Equal bytes mean an equal check, so a repeated request is recognized by comparing bytes.
+     * headers. Requests with the same bytes are the same check, so a repeated request is recognized by comparing bytes.
      *
      * <p>Parsing is strict: any unusual request, even a valid one, is left to Vert.x. Immutable.
      */
@@ -239,8 +250,9 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
         final Headers headers;
 
         /**
-         * The part of a request from the end of its target to the empty line. It is kept separately because a client
-         * usually sends the same headers with different checks.
+         * The bytes of an HTTP request from the end of the URL to the empty line, with the header values that a check
+         * needs. They are kept apart from the URL, because a client usually sends the same headers with different
+         * checks.
          */
         record Headers(
                 String text,
@@ -330,7 +342,10 @@ public final class FastCheckHandler extends ChannelInboundHandlerAdapter {
             }
         }
 
-        /** Returns whether the given bytes start with exactly this request. */
+        /**
+         * Returns whether the received bytes start with exactly this check's request, so that they need not be parsed
+         * again.
+         */
         boolean isPrefixOf(byte[] from, int length) {
             return length >= bytes.length && Arrays.equals(from, 0, bytes.length, bytes, 0, bytes.length);
         }

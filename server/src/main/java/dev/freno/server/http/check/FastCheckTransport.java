@@ -83,7 +83,8 @@ public final class FastCheckTransport implements io.vertx.core.transport.Transpo
     }
 
     /**
-     * Delegates a call to the wrapped transport, and adds an {@link AcceptHandler} to each server that it configures.
+     * Delegates a method call to the wrapped Vert.x transport. If the call configures a server socket, an
+     * {@link AcceptHandler} is added to that server.
      */
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {

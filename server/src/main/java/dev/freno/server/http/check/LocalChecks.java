@@ -7,8 +7,8 @@ import dev.freno.server.stores.check.WaitingChecks;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers the checks of a job that runs in the same process, with the same targets and responses as over HTTP but
- * without a connection. Thread-safe.
+ * Answers the checks of a bulk job that runs in the same process as freno. URLs and responses are the same as over
+ * HTTP, but no connection is needed. Thread-safe.
  */
 public final class LocalChecks {
     private final Checker checker;

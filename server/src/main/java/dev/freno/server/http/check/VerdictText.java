@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * HTTP contract, and the messages name no host and no account.
  */
 public final class VerdictText {
-    /** A predicted lag above this multiple of the threshold is not shown as a number. */
+    /** If the predicted peak of a growing lag exceeds this multiple of the threshold, the message omits the number. */
     private static final int FAR = 100;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -29,7 +29,8 @@ public final class VerdictText {
     private final JsonWriter json = JsonWriter.object();
 
     /**
-     * The stores whose dependencies are already in the body. A store that many others require is expanded only once.
+     * The stores whose required stores are already listed in the JSON body. If many stores require the same store, its
+     * dependencies are listed only once.
      */
     private final Set<StoreKey> expandedStores = new HashSet<>();
 
@@ -68,7 +69,8 @@ public final class VerdictText {
     }
 
     /**
-     * Returns the message for a reason, including the kind of a probe failure or the predicted peak of a growing lag.
+     * Returns the {@code Message} text of a check's response. For a failed probe, the text includes the kind of
+     * failure, and for a growing lag the predicted peak.
      */
     public static String of(Reason reason, Finding finding) {
         FailureKind failure = finding.failure();
@@ -137,7 +139,8 @@ public final class VerdictText {
         }
         json.putKnown("BlockingMetricName", namesStore ? blocking : null).put("Reason", verdict.reason());
         if (found != null) {
-            // If a required store or the share domain refuses, no host of this store is the cause.
+            // Report the deciding host and metric, unless the check was refused because of a required store or another
+            // freno group in the share domain. In that case, no host of this store is the cause.
             if (status == HttpResponseStatus.OK.code()
                     || found.reason() == found.decisive().reason()) {
                 putOrigin(reported(found, status));
@@ -172,14 +175,17 @@ public final class VerdictText {
     }
 
     /**
-     * Returns the finding for the top level of the body: the lag if the app may write, and otherwise the cause of the
-     * refusal.
+     * Returns the metric result whose value and threshold appear at the top level of a check's JSON body: the lag if
+     * the app may write, and otherwise the metric that caused the refusal.
      */
     private static Finding reported(Verdict.Measured verdict, int status) {
         return status == HttpResponseStatus.OK.code() ? verdict.lag() : verdict.decisive();
     }
 
-    /** Returns the message for a verdict. If a required store caused the refusal, this is that store's message. */
+    /**
+     * Returns the {@code Message} text for a check's verdict. If the check was refused because of another store that
+     * the checked store requires, the text is that of the other store.
+     */
     public static String message(Verdict verdict) {
         if (!(verdict instanceof Verdict.Measured measured)) {
             return of(verdict.reason());
@@ -188,7 +194,10 @@ public final class VerdictText {
         return blocker == null ? of(verdict.reason(), measured.decisive()) : message(blocker.verdict());
     }
 
-    /** Removes the list of required stores from a verdict, but keeps the reason that they contributed to. */
+    /**
+     * Returns a verdict without the details of the stores that its store requires. The verdict's reason is unchanged,
+     * even if one of those stores caused it.
+     */
     private static Verdict withoutDependencies(Verdict verdict) {
         return switch (verdict) {
             case Verdict.Measured all -> all.withoutDependencies();
@@ -205,15 +214,16 @@ public final class VerdictText {
         }
     }
 
-    /** Returns the age of a finding in milliseconds, or {@link Finding#NO_AGE}. */
+    /** Returns the age of a metric's measured value in milliseconds, or {@link Finding#NO_AGE} if it has none. */
     static long ageMillis(Finding finding) {
         long nanos = finding.ageNanos();
         return nanos == Finding.NO_AGE ? nanos : Math.max(0, nanos) / NANOS_PER_MILLI;
     }
 
     /**
-     * Returns the finding that best explains a verdict to an operator. A failed probe is preferred to "not collected
-     * yet", because it is often the cause: a primary that refuses the login leaves its other metrics uncollected.
+     * Returns the metric result that best explains a check's verdict to an operator. A failed probe is preferred to
+     * "not collected yet", because the failure is often the cause: a primary that refuses the login leaves its other
+     * metrics uncollected.
      */
     public static Finding telling(Verdict.Measured verdict) {
         Finding decisive = verdict.decisive();

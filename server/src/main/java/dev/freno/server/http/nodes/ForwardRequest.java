@@ -35,7 +35,10 @@ public record ForwardRequest(
         @Nullable String authorization,
         Duration patience,
         BooleanSupplier isOver) {
-    /** The maximum length of a forwarded target in bytes, so that the request line stays within 8 KiB. */
+    /**
+     * The maximum length of a forwarded request's path and query, in bytes, so that the request line stays within 8
+     * KiB.
+     */
     static final int MAX_TARGET = 8192 - "DELETE  HTTP/1.1".length();
 
     /**
@@ -43,7 +46,9 @@ public record ForwardRequest(
      */
     static final int MAX_HEADERS = 12_000;
 
-    /** The maximum number of characters that {@link #withRemainingWait} adds to the target. */
+    /**
+     * The maximum number of characters that {@link #withRemainingWait} adds to the URL for the {@code wait} parameter.
+     */
     private static final int WAIT = "?wait=60000ms&".length();
 
     private static final int HEADER_NAME = "x-forwarded-for: \r\n".length();
@@ -83,8 +88,9 @@ public record ForwardRequest(
     }
 
     /**
-     * Returns whether this request exceeds the leader's size limits. The leader would reject it without identifying
-     * itself and so be marked as failed, which would let one client disrupt forwarding for all others.
+     * Returns whether this request exceeds the leader's size limits for URL and headers. The leader would reject such a
+     * request without identifying itself, and this node would then mark the leader as failed. One client could thus
+     * disrupt forwarding for all others.
      */
     boolean isTooLong() {
         int headers = authorization == null ? 0 : authorization.length();
@@ -103,14 +109,14 @@ public record ForwardRequest(
         return !patience.isZero();
     }
 
-    /** Returns whether this is a waiting check whose client has disconnected. */
+    /** Returns whether this request is a check with a {@code wait} parameter whose client has disconnected. */
     boolean isAbandoned() {
         return waits() && isOver.getAsBoolean();
     }
 
     /**
-     * Returns a copy with the remaining wait time. The new {@code wait} parameter is put first in the query, where it
-     * overrides the client's.
+     * Returns a copy of this forwarded check that waits only for the remaining time. The new {@code wait} parameter is
+     * put first in the query, where it overrides the one that the client sent.
      */
     ForwardRequest withRemainingWait(Duration rest) {
         int path = TargetText.pathEnd(target);
@@ -119,7 +125,7 @@ public record ForwardRequest(
                 level, method, target.substring(0, path) + query, forwardedFor, caller, authorization, rest, isOver);
     }
 
-    /** Returns the target with all characters percent-encoded that are not allowed in a request line. */
+    /** Returns the path and query, with every character percent-encoded that is not allowed in an HTTP request line. */
     String wireTarget() {
         StringBuilder wire = new StringBuilder(target.length());
         for (int i = 0; i < target.length(); i++) {
@@ -133,7 +139,7 @@ public record ForwardRequest(
         return wire.toString();
     }
 
-    /** Returns the method and target, and deliberately omits the credentials. */
+    /** Returns the HTTP method and URL of the request, and deliberately omits the credentials. */
     @Override
     public String toString() {
         return method + " " + target;

@@ -31,19 +31,19 @@ public final class Forwarder {
     static final Duration LIMIT = Duration.ofSeconds(1);
 
     /**
-     * How long a request may spend finding a leader, which is also the total limit for a check. It covers an election
-     * on a busy machine. Clients time out after two seconds, and HAProxy after five, of which a command may need more
-     * than three once it is sent.
+     * How long a forwarded request may spend finding a leader; for a check, this is also the total time limit. It is
+     * long enough for an election on a busy machine, and short enough for callers: clients time out after two seconds,
+     * and HAProxy after five, of which a command may need more than three once it has been sent.
      */
     public static final Duration ELECTION = Duration.ofMillis(1700);
 
     /**
-     * The shorter limit for a check by HEAD. gh-ost uses HEAD, times out after one second, and may then continue with
-     * the previous answer.
+     * The time limit for finding a leader if the check uses HEAD. It is under a second because gh-ost, which uses HEAD,
+     * times out after one second and may then continue with the previous answer.
      */
     static final Duration ELECTION_FOR_HEAD = Duration.ofMillis(950);
 
-    /** How often an idle node looks up the current leader. */
+    /** How often a node looks up the current leader, even while it has no request to forward. */
     private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(100);
 
     /** The total size of all responses from the leader that may be buffered at once, in bytes. */
@@ -77,7 +77,9 @@ public final class Forwarder {
 
     /** The result of forwarding a request to the leader. Immutable. */
     public sealed interface Result {
-        /** The leader answered. The response is complete, and has a header that names the leader. */
+        /**
+         * The result of a forwarded request that the leader answered. The response has a header that names the leader.
+         */
         record Answered(Answer answer) implements Result {}
 
         /**
@@ -111,8 +113,8 @@ public final class Forwarder {
     }
 
     /**
-     * The connection pool and concurrency limit for one kind of request. Separate lanes keep slow commands from
-     * delaying checks.
+     * The connection pool and concurrency limit for one kind of forwarded request. Checks, waiting checks and commands
+     * have separate pools, so that slow commands do not delay checks.
      */
     private record Lane(HttpClient client, Semaphore room) {}
 
@@ -138,7 +140,8 @@ public final class Forwarder {
     }
 
     private Lane createLane(int connections, int room) {
-        // Cancelled requests stay in the pool's wait queue for a while, so the queue needs more room than the lane.
+        // Cancelled requests stay in the HTTP client's wait queue for a while, so the queue must be larger than the
+        // limit on concurrent requests.
         return new Lane(nodes.client(vertx, connections, 4 * room, LIMIT), new Semaphore(room));
     }
 
@@ -222,7 +225,10 @@ public final class Forwarder {
                 : "This node does not lead: nothing has changed. Ask the leader, " + leader;
     }
 
-    /** Begins the shutdown: from now on, waiting checks are forwarded for an immediate answer. */
+    /**
+     * Begins the shutdown of this node: from now on, checks with a {@code wait} parameter are forwarded to the leader
+     * for an immediate answer.
+     */
     public void endWaits() {
         leaders.endWaits();
     }

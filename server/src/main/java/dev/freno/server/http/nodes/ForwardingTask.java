@@ -30,13 +30,19 @@ final class ForwardingTask {
     /** How often a forwarded request checks its deadline and looks for a change of leader. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    /** The longer polling interval for checks whose clients wait, possibly for many seconds. */
+    /**
+     * How often a forwarded check with a {@code wait} parameter is polled. It may wait for many seconds, so the
+     * interval is longer than that of other requests.
+     */
     private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(100);
 
     /** How long to wait for the response to a command that was sent: slightly longer than the leader's own timeout. */
     private static final Duration SENT_COMMAND_LIMIT = Duration.ofMillis(3250);
 
-    /** How long to keep waiting for a sent command after the leader has changed, as its response may be in transit. */
+    /**
+     * How long a node keeps waiting for the response to a forwarded command after the leader has changed, because the
+     * previous leader's response may still be in transit.
+     */
     private static final Duration OLD_LEADER_GRACE = Duration.ofMillis(200);
 
     /** The maximum size of a response body from the leader, in bytes. */
@@ -49,7 +55,10 @@ final class ForwardingTask {
     private final Promise<Result> result = Promise.promise();
     private final long pollTimer;
 
-    /** When the client stops waiting for its check to be allowed; for any other request, its time of arrival. */
+    /**
+     * The time, in nanoseconds, at which the client stops waiting for its check to be allowed. For a request without a
+     * {@code wait} parameter, it is the time of arrival.
+     */
     private long waitsUntil;
 
     private @Nullable Attempt attempt;
@@ -71,10 +80,12 @@ final class ForwardingTask {
         final long begunNanos = now();
         volatile @Nullable Long sentNanos;
 
-        /** When this attempt first noticed that the leader had changed; {@link Long#MAX_VALUE} while it has not. */
+        /**
+         * When this attempt to forward a request first noticed a change of leader; {@link Long#MAX_VALUE} until then.
+         */
         long leaderChangedNanos = Long.MAX_VALUE;
 
-        /** Why this attempt was cancelled; null if it was not cancelled. */
+        /** Why this attempt to forward the request was cancelled; null if it was not cancelled. */
         @Nullable String cancelReason;
 
         Attempt(Leader leader) {
@@ -97,7 +108,8 @@ final class ForwardingTask {
         }
 
         /**
-         * Handles the leader's 103 response, which proves that it works, so other requests need not wait for this one.
+         * Handles status 103 (Early Hints), which the leader sends while it holds a waiting check. It proves that the
+         * leader is alive, so other requests need not wait for the outcome of this one.
          */
         @Override
         public void promised() {
@@ -124,7 +136,10 @@ final class ForwardingTask {
         }
     }
 
-    /** Runs a step, and fails the request if the step throws. Otherwise a bug could make it hang or be sent twice. */
+    /**
+     * Runs one step of forwarding, and fails the client's request if the step throws. Otherwise, a bug could make the
+     * request hang or be sent twice.
+     */
     private void runOrFail(Runnable step) {
         try {
             step.run();
@@ -136,8 +151,8 @@ final class ForwardingTask {
     }
 
     /**
-     * Sends the request to the current leader, or checks on the running attempt. Called repeatedly until there is a
-     * result.
+     * Sends the request to the current leader or, if the request is already under way, cancels it when no response can
+     * be expected. Called periodically until forwarding has a result.
      */
     private void poll() {
         if (attempt != null) {
@@ -177,7 +192,8 @@ final class ForwardingTask {
     }
 
     /**
-     * Cancels an attempt if it has timed out, the leader has changed, the client has left, or this node is stopping.
+     * Cancels the request to the leader if it has timed out, the leader has changed, the client has disconnected, or
+     * this node is stopping.
      */
     private void cancelIfHopeless(Attempt attempt) {
         long now = now();
@@ -185,7 +201,8 @@ final class ForwardingTask {
         if (leaders.leadsHere() || (leader != null && !leader.equals(attempt.leader))) {
             attempt.leaderChangedNanos = Math.min(attempt.leaderChangedNanos, now);
         }
-        // A command that was sent may already be applied, with its response in transit, so it gets more time.
+        // The leader may already have applied a command that was sent, and its response may be in transit, so a sent
+        // command gets a longer deadline than a check.
         Long sentNanos = request.isCommand() ? attempt.sentNanos : null;
         long graceNanos = sentNanos == null ? 0 : OLD_LEADER_GRACE.toNanos();
         long deadline = sentNanos == null ? responseDeadline(attempt) : sentNanos + SENT_COMMAND_LIMIT.toNanos();
@@ -211,7 +228,10 @@ final class ForwardingTask {
                 waitsUntil + request.leaderSearchTimeout().toNanos());
     }
 
-    /** Handles the end of an attempt: completes the request, or records the failure so that it can be retried. */
+    /**
+     * Handles the end of one attempt to reach the leader: completes the client's request, or records the failure so
+     * that the request can be retried.
+     */
     private void onAttemptEnded(Attempt ended, AsyncResult<HttpExchange.HttpResponse> answer) {
         attempt = null;
         leaders.releaseTrial(this);
@@ -225,7 +245,8 @@ final class ForwardingTask {
         }
         String cancelReason = ended.cancelReason;
         boolean wasSent = ended.sentNanos != null;
-        // The leader may have just closed an idle connection, so retry a check once without marking it as failed.
+        // The leader may have just closed an idle connection, so retry a check once without marking the leader as
+        // failed.
         boolean isNoFault = cancelReason == null && wasSent && !request.isCommand() && !hasLostConnection;
         hasLostConnection |= isNoFault;
         if (cancelReason == null && !isNoFault) {
@@ -250,7 +271,8 @@ final class ForwardingTask {
         if (isProven && NodeProtocol.isLeading(leader.id(), head)) {
             leaders.recordSuccess(leader);
             if (!request.isCommand() && now() >= responseDeadline(attempt)) {
-                // After a pause of this node or of the network, the verdict is too old to be passed on.
+                // The response came after its deadline, for example because this node was paused. The check's result
+                // may be outdated by now, so it is not passed on to the client.
                 return new Result.NoLeader();
             }
             Map<CharSequence, String> headers = new LinkedHashMap<>();

@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderTracker {
     /**
-     * How long requests wait for a new leader after the last leader was seen, or after this node started. Later
-     * requests are refused at once until there is a leader. A leader's failure is remembered for the same time.
+     * For how long after the last working leader was seen, or after this node started, requests wait for a new leader.
+     * After this period, requests are refused at once until there is a leader. A leader that failed to respond counts
+     * as failing for the same period.
      */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -29,7 +30,9 @@ final class LeaderTracker {
     private final Moments moments;
     private final Outage outage = new Outage();
 
-    /** The single request that is currently allowed to retry a failed leader. */
+    /**
+     * The one forwarded request that may currently retry a leader that has failed to respond; null if there is none.
+     */
     private final AtomicReference<@Nullable ForwardingTask> trial = new AtomicReference<>();
 
     private volatile @Nullable Failure failure;
@@ -69,7 +72,8 @@ final class LeaderTracker {
         GroupStatus status = group.status();
         String id = status.leader();
         InstanceKey http = status.leaderHttp();
-        // The status may still name this node just after it lost leadership, and it must not forward to itself.
+        // Just after this node has lost leadership, the group status may still name it as the leader. It must not
+        // forward requests to itself.
         Leader leader = id == null || http == null || id.equals(status.serviceId()) || http.equals(ownHttp)
                 ? null
                 : new Leader(id, http);
@@ -100,7 +104,7 @@ final class LeaderTracker {
         return last != null && last.leader().equals(leader) && nowNanos() - last.atNanos() < PATIENCE.toNanos();
     }
 
-    /** Lets another request retry the failed leader, if this request was the one that was retrying. */
+    /** Lets another request retry a leader that has failed to respond, if the given request held that permit. */
     void releaseTrial(ForwardingTask request) {
         trial.compareAndSet(request, null);
     }
@@ -121,13 +125,13 @@ final class LeaderTracker {
         }
     }
 
-    /** Records that a node has reported that it is no longer the leader. */
+    /** Records that the presumed leader has responded that it is no longer the leader. */
     void recordLostLeadership(Leader leader) {
         failure = new Failure(leader, "it says that it does not lead", nowNanos());
     }
 
     /**
-     * Logs why the leader cannot be reached, once per outage. Called when a client has been refused for that reason.
+     * Logs why the leader cannot be reached, once per outage. Called when a client's request could not be forwarded.
      */
     void logForwardingFailure() {
         Failure last = failure;
@@ -140,7 +144,9 @@ final class LeaderTracker {
         }
     }
 
-    /** Begins the shutdown, in which waiting clients get the current verdict instead of waiting further. */
+    /**
+     * Begins the shutdown of this node, during which checks with a {@code wait} parameter are answered without waiting.
+     */
     void endWaits() {
         isEnding = true;
     }

@@ -46,7 +46,10 @@ import org.slf4j.LoggerFactory;
 public final class NodeProtocol {
     /** The response header that names the leader, which answered the request or could answer it. */
     public static final CharSequence LEADER = HttpHeaders.createOptimized("x-freno-leader");
-    /** The response header with the store's load, sent if a check has the {@code load} parameter. */
+    /**
+     * The response header with the store's load, by which a client can pace its writes. It is sent if the check has the
+     * {@code load} parameter.
+     */
     public static final CharSequence LOAD = HttpHeaders.createOptimized("x-freno-load");
     /** The request header in which proxies report the client's address. */
     public static final CharSequence FORWARDED_FOR = HttpHeaders.createOptimized("x-forwarded-for");
@@ -66,7 +69,10 @@ public final class NodeProtocol {
     static final String NO = "false";
     private static final String NODE = "node ";
 
-    /** Shorter than the server's idle timeout, so that the forwarding node closes an idle connection first. */
+    /**
+     * How long an idle HTTP connection to another node stays open. It is shorter than the server's idle timeout, so
+     * that the forwarding node is the one that closes the connection.
+     */
     private static final int KEEP_ALIVE_SECONDS = 30;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeProtocol.class);
@@ -100,9 +106,12 @@ public final class NodeProtocol {
         this.used = new UsedStamps(moments.now());
     }
 
-    // The forwarding node's side
+    // Methods for the node that forwards a request
 
-    /** Creates an HTTP client with up to {@code connections} per node, and a queue for {@code waiting} requests. */
+    /**
+     * Creates an HTTP client for requests to other nodes, with up to {@code connections} connections per node and a
+     * queue for {@code maxQueued} requests.
+     */
     HttpClient client(Vertx vertx, int connections, int waiting, Duration connectWithin) {
         return vertx.httpClientBuilder()
                 .with(new HttpClientOptions(tls)
@@ -110,7 +119,8 @@ public final class NodeProtocol {
                         .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
                         .setConnectTimeout(Math.toIntExact(connectWithin.toMillis())))
                 .with(new PoolOptions().setHttp1MaxSize(connections).setMaxWaitQueueSize(waiting))
-                // The request itself reports a failure. Without this handler, Vert.x would also log each one.
+                // Ignore connection errors here, because the affected request reports them. Without this handler,
+                // Vert.x would also log each error.
                 .withConnectHandler(connection -> connection.exceptionHandler(known -> {}))
                 .build();
     }
@@ -174,7 +184,7 @@ public final class NodeProtocol {
         return text(serviceId).equals(response.getHeader(LEADING));
     }
 
-    // The receiving node's side
+    // Methods for the node that receives a forwarded request
 
     /** Returns whether this request was forwarded by another node. */
     public static boolean isForwarded(HttpServerRequest request) {
@@ -255,7 +265,8 @@ public final class NodeProtocol {
     }
 
     /**
-     * Adds this node's identity, unless already set, and the signature to the response to a forwarded request.
+     * Signs the response to a forwarded request if the group has a secret, and adds the header that identifies this
+     * node unless it is already set. Does nothing for a request that was not forwarded.
      *
      * @param body the response body; null if none is sent
      */
@@ -280,7 +291,7 @@ public final class NodeProtocol {
         }
     }
 
-    // Both sides
+    // Methods for both the forwarding and the receiving node
 
     /** Makes a text safe as a header value, by replacing each illegal character with a question mark. */
     public static String text(String value) {
@@ -295,8 +306,9 @@ public final class NodeProtocol {
     }
 
     /**
-     * Encodes a caller for the header: the access level, then a blank and the name if there is one. The level is capped
-     * at {@code maxLevel}, so that a forwarded request carries no more privileges than it needs.
+     * Encodes a client's identity for the header of a forwarded request: the access level, then a blank and the user
+     * name if there is one. The level is capped at {@code maxLevel}, so that the request carries no more privileges
+     * than it needs.
      */
     static String text(Caller caller, AccessLevel maxLevel) {
         AccessLevel level = caller.may(maxLevel) ? maxLevel : caller.level();
@@ -304,7 +316,10 @@ public final class NodeProtocol {
         return name == null ? level.name() : level.name() + ' ' + URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
-    /** Decodes the caller from a signed header. An unknown access level from a newer version grants no privileges. */
+    /**
+     * Decodes the client's identity from the header of a forwarded request. An unknown access level, which a newer
+     * version of freno might send, grants no privileges.
+     */
     static Caller caller(String text) {
         String[] parts = text.split(" ", 2);
         AccessLevel level = Arrays.stream(AccessLevel.values())

@@ -82,7 +82,8 @@ public final class OtherNodes {
     }
 
     /**
-     * Sends a client's GET request to the selected other nodes. The request must need no more than the observe level.
+     * Sends a client's GET request to the selected other nodes. The request must need no higher access level than
+     * {@code OBSERVE}.
      *
      * @param target the path and query
      * @return as {@link #ask(ForwardRequest, Predicate)}; empty if the client is a node, which queries the others

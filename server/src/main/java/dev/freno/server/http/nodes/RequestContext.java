@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public record RequestContext(
         HttpServerRequest request, RequestBody body, Client client, Caller caller, TrustedProxies proxies) {
-    /** Returns a copy of this context with the given caller. */
+    /** Returns a copy of this request context with the given authenticated caller. */
     public RequestContext by(Caller other) {
         return new RequestContext(request, body, client, other, proxies);
     }

@@ -46,7 +46,7 @@ public record Answer(
     public static final Answer TOO_MUCH_UNREAD =
             general(HttpResponseStatus.SERVICE_UNAVAILABLE.code(), "too many answers wait to be read: ask again later");
 
-    /** A placeholder response for a client that has disconnected. It is never sent. */
+    /** A placeholder for the response to a client that has already disconnected. The placeholder is never sent. */
     public static final Answer NOBODY_WAITS = empty(HttpResponseStatus.OK.code());
 
     /** Creates a response without additional headers. */
@@ -111,7 +111,8 @@ public record Answer(
             response.putHeader(HttpHeaderNames.RETRY_AFTER, SOON);
         }
         if (status == HttpResponseStatus.UNAUTHORIZED.code()) {
-            // The page's scripts show their own login form, and a Basic challenge would open the browser's dialog.
+            // The scripts of freno's web page show their own login form, so they get no Basic challenge, which would
+            // open the browser's password dialog.
             boolean isScript = request.headers().contains(REQUESTED_WITH);
             response.putHeader(HttpHeaderNames.WWW_AUTHENTICATE, isScript ? List.of(BEARER) : CHALLENGES);
         }

@@ -29,18 +29,21 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the client connections of one event loop. It closes connections that are idle for too long, and makes room if
+ * Tracks the client connections of one event loop, closes those that are idle for too long, and closes the idlest if
  * there are too many. Confined to that event loop.
  *
- * <p>Idle time is counted in periodic sweeps since the last complete request head, so trickling bytes does not keep a
- * connection open. A request only resets a counter, and needs no timer.
+ * <p>A periodic sweep counts the idle time since a connection last sent complete request headers, so a client cannot
+ * keep a connection open by trickling bytes. A request only resets a counter, and needs no timer.
  */
 public final class ClientConnections {
-    /** At the connection limit, one in this many connections is closed at once, to avoid a search for each new one. */
+    /**
+     * When the connection limit is exceeded, one in this many connections is closed in a single batch, so that the list
+     * need not be sorted again for each new connection.
+     */
     private static final int PART_TO_CUT = 64;
     /**
-     * Keeps socket reads small, because everything that was read is processed even if its first bytes close the
-     * connection.
+     * Limits each socket read to 8 KiB, because Netty processes all bytes of a read even if the first of them cause the
+     * connection to be closed.
      */
     private static final RecvByteBufAllocator READ_AT_ONCE = new AdaptiveRecvByteBufAllocator(64, 2048, 8192);
 
@@ -154,14 +157,14 @@ public final class ClientConnections {
         }
     }
 
-    /** Creates the tracker. {@code broken} is called for each connection that ends with an error. */
+    /** Creates the connection tracker of one event loop. {@code onError} is called for each connection that fails. */
     public ClientConnections(Limits limits, HttpMeters meters, Consumer<Throwable> broken) {
         this.limits = limits;
         this.meters = meters;
         this.broken = broken;
     }
 
-    /** Returns the client of a connection, and starts tracking the connection if it is new. */
+    /** Returns the tracked state of a client connection, and starts tracking the connection if it is new. */
     public Client accepted(Channel channel) {
         Client existing = clients.get(channel);
         if (existing != null) {
@@ -224,7 +227,7 @@ public final class ClientConnections {
         }
     }
 
-    /** Records that a request has arrived on a connection, and returns the connection's client. */
+    /** Resets a connection's idle timeout because a request has arrived, and returns the connection's tracked state. */
     public Client asked(HttpConnection connection) {
         Client client = accepted(channelOf(connection));
         client.asked();
@@ -262,7 +265,10 @@ public final class ClientConnections {
         }
     }
 
-    /** Counts the bytes of a connection's incomplete request and handles its errors. Fast-path checks bypass it. */
+    /**
+     * Counts the buffered bytes of a connection's incomplete request, and handles the connection's errors. Checks that
+     * {@code FastCheckHandler} answers do not reach this handler.
+     */
     private final class ConnectionMonitor extends ChannelInboundHandlerAdapter {
         private final Client client;
 
@@ -285,7 +291,10 @@ public final class ClientConnections {
             }
         }
 
-        /** Handles the error here, because Vert.x would log a line for each broken connection. */
+        /**
+         * Closes a connection after an error without passing the error on, because Vert.x would log a line for each
+         * one.
+         */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
             closeAfterError(client, failure);

@@ -34,7 +34,7 @@ public final class Parameters {
 
     private Parameters() {}
 
-    /** Parses the threshold of a read check: a finite number, 0 or more. */
+    /** Parses the threshold in the path of {@code /check-read}: a finite number, 0 or more. */
     public static double threshold(String text) throws Rejected {
         return number(text, Double.MAX_VALUE, "a threshold: a finite number of 0 or more");
     }
@@ -52,7 +52,7 @@ public final class Parameters {
         return number + 0.0; // adding 0.0 turns -0.0 into 0.0
     }
 
-    /** Parses the TTL of a rule in whole minutes, where 0 means permanent. */
+    /** Parses the TTL of a rule, such as a throttle, in whole minutes. 0 means that the rule never expires. */
     public static long ttlMinutes(String text) throws Rejected {
         return wholeNumber(
                 text,
@@ -61,7 +61,7 @@ public final class Parameters {
                 "a TTL: whole minutes from 0 (permanent) to " + MAX_TTL_MINUTES + " (10 years)");
     }
 
-    /** Parses the duration of an exemption in whole minutes. An exemption cannot be permanent. */
+    /** Parses for how many whole minutes an app is exempt from throttling. An exemption cannot be permanent. */
     public static long exemptionMinutes(String text) throws Rejected {
         return wholeNumber(
                 text,
@@ -110,7 +110,10 @@ public final class Parameters {
         }
     }
 
-    /** Parses how long a check may wait: whole seconds, or a whole number with {@code ms}, {@code s} or {@code m}. */
+    /**
+     * Parses a check's {@code wait} parameter: whole seconds, or a whole number with {@code ms}, {@code s} or
+     * {@code m}.
+     */
     public static Duration waitTime(String text, Duration longest) throws Rejected {
         Matcher wait = WAIT.matcher(text);
         if (!wait.matches()) {
@@ -222,7 +225,8 @@ public final class Parameters {
         String name = text.startsWith("[") && text.endsWith("]") ? text.substring(1, text.length() - 1) : text;
         try {
             InstanceKey key = InstanceKey.parse(name, 1);
-            // Compare with the stripped name, or surrounding blanks would be mistaken for an explicit port.
+            // If the parsed host is the whole name, the name had no port. Strip the name for this comparison, or a name
+            // with surrounding blanks would be mistaken for one with a port.
             return key.host().equals(name.strip()) ? key.host() : key.toString();
         } catch (IllegalArgumentException e) {
             throw Rejected.badInput(Rejected.quoted(text) + " is not a host name, an address, or host:port");

@@ -106,7 +106,7 @@ public final class RequestBody {
         drop();
     }
 
-    /** Releases the buffered body, and discards any chunks that still arrive. */
+    /** Releases the buffered request body, and discards any further bytes of it that arrive. */
     private void drop() {
         isOver = true;
         kept = Buffer.buffer();

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts path and query parameters from a raw request target, and percent-decodes them after splitting. Each
- * character of the target stands for one byte that the client sent.
+ * Extracts path and query parameters from the target of an HTTP request (its URL as sent), and percent-decodes them
+ * after splitting. Each character of the target stands for one byte that the client sent.
  */
 public final class TargetText {
     /** The maximum length of the name of an app or a store, in characters. */
@@ -16,12 +16,12 @@ public final class TargetText {
     /** The maximum length of {@code HOST:PORT@STORE}, which is what the tables of a MySQL backend can hold. */
     public static final int MAX_HOST_LENGTH = 260;
 
-    /** The target of an OPTIONS request about the server as a whole. */
+    /** The request target of {@code OPTIONS *}, which asks about the server as a whole instead of one path. */
     public static final String WHOLE_SERVER = "*";
 
     private TargetText() {}
 
-    /** Returns the path and query of a target, removing the scheme and host that clients of a proxy send. */
+    /** Returns the path and query of a request's URL, without the scheme and host that clients send to a proxy. */
     public static String originForm(String target) {
         int authority = target.startsWith("/") ? -1 : target.indexOf("://");
         if (authority < 0) {
@@ -31,14 +31,17 @@ public final class TargetText {
         return path < 0 ? WHOLE_SERVER : target.substring(path);
     }
 
-    /** Returns the index at which the path ends: that of the {@code ?}, or the length of the target. */
+    /**
+     * Returns the index at which the path of a URL ends: the index of the {@code ?}, or the length if there is no
+     * query.
+     */
     public static int pathEnd(String target) {
         int query = target.indexOf('?');
         return query < 0 ? target.length() : query;
     }
 
     /**
-     * Decodes the path parameter between two indexes of the target.
+     * Percent-decodes the path parameter between two indexes of a request's URL.
      *
      * @throws Rejected with 404 if the parameter contains a slash or is a dot segment; with 400 if it has a broken
      *     escape, is not printable text, or is too long

@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * because one HTTP/2 connection can request a hundred of them. Thread-safe.
  */
 public final class UnsentBytes {
-    /** The size of each of the two budgets, for large and for small bodies, in bytes. */
+    /**
+     * The memory limit for response bodies that clients have not read yet, in bytes. It applies to large and to small
+     * bodies separately.
+     */
     static final long MAX = 32L << 20;
 
     /** The largest response body that is charged to the budget for small bodies, in bytes. */
@@ -18,7 +21,8 @@ public final class UnsentBytes {
     private final AtomicLong small = new AtomicLong();
 
     /**
-     * Reserves memory for a body, or returns false if the budget is exhausted. Give each reservation back exactly once.
+     * Reserves memory for a response body, or returns false if the budget is exhausted. Each successful reservation
+     * must be released exactly once, with {@link #giveBack}.
      */
     public boolean tryTake(int size) {
         AtomicLong waiting = counterFor(size);

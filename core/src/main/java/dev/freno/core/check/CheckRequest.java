@@ -74,7 +74,10 @@ public record CheckRequest(
         return new CheckRequest(app, storeType, storeName, null, false, false, Origin.CLIENT);
     }
 
-    /** Returns a copy of this check for another store of the same type, to be judged by that store's own thresholds. */
+    /**
+     * Returns a copy of this check for another store of the same type, such as a store that the checked store requires.
+     * The copy has no threshold, so the other store's configured thresholds apply.
+     */
     public CheckRequest forStore(String otherStore) {
         return new CheckRequest(
                 app,
@@ -90,7 +93,8 @@ public record CheckRequest(
     }
 
     /**
-     * Returns a copy of this check for the fallback store. Rules for the store name that the client sent still apply.
+     * Returns a copy of this check for the fallback store, which answers checks of store names that are not configured.
+     * Rules for the store name that the client sent still apply.
      */
     public CheckRequest answeredBy(String fallback) {
         return new CheckRequest(

@@ -56,8 +56,9 @@ public final class Decision {
     }
 
     /**
-     * Returns a generator that repeats its first random number. The throttle rules of all required stores must see the
-     * same number, or each store would refuse a further share of the checks that the others let through.
+     * Wraps a random generator so that it repeats its first number. A throttle with a ratio of 0.5 is evaluated for the
+     * checked store and again for each store that it requires. With a new random number each time, far more than half
+     * of the checks would be refused.
      */
     private static RandomGenerator drawOnce(RandomGenerator chance) {
         return new RandomGenerator() {
@@ -113,7 +114,8 @@ public final class Decision {
         for (StoreKey key : store.spec().policy().required()) {
             Verdict verdict = decided.get(key);
             if (verdict == null) {
-                // Guards against a cycle: during a reload, an old and a new store can briefly require each other.
+                // Record a provisional refusal to prevent endless recursion: during a reload, an old and a new store
+                // can briefly require each other.
                 decided.put(key, unavailableVerdict());
                 Evidence.RequiredStore other = evidence.others().get(key);
                 verdict = other == null
@@ -132,7 +134,10 @@ public final class Decision {
         return own instanceof Verdict.Exempt exempt && blocker == null ? new Verdict.Exempt(exempt.rule(), all) : all;
     }
 
-    /** Returns the refusal for a required store that is not being served yet, as happens briefly after a reload. */
+    /**
+     * Returns the "not collected yet" refusal for a store that the checked store requires, but that is not running yet,
+     * as happens briefly after a reload.
+     */
     private static Verdict unavailableVerdict() {
         Finding none = new Finding(MetricSpec.DEFAULT_NAME, Reason.NOT_COLLECTED_YET, 0, 0, null, Finding.NO_AGE, null);
         return new Verdict.Measured(none.reason(), none, List.of(none));
@@ -148,9 +153,9 @@ public final class Decision {
     }
 
     /**
-     * Returns whether a refused check may be held open and decided again later. Waiting is pointless for an unknown
-     * store. It is also ruled out after a throttle with a ratio below 1, because repeated random draws would let almost
-     * every check through.
+     * Returns whether the server may keep a refused check open (long polling) and decide it again later. Waiting is
+     * pointless for an unknown store. A check refused by a throttle with a ratio below 1 must not wait either, because
+     * repeated random draws would let almost every check through.
      */
     public static boolean isWorthWaiting(Verdict verdict) {
         return switch (verdict) {
@@ -211,7 +216,8 @@ public final class Decision {
         Reason reason = refusedElsewhere ? Reason.SHARE_DOMAIN : decisive.reason();
         Finding lag = findings.size() == 1 ? decisive : findLag(findings, metrics, decisive);
         Verdict.Measured measured = new Verdict.Measured(reason, decisive, lag, findings, null);
-        // An exemption also applies to a recovering store, which lags less than a store above its threshold.
+        // An exempt app may also write during a store's recovery period, because the store then lags less than it does
+        // above its threshold, where the app may write too.
         Exemption rule = refusedElsewhere || measured.isBehind() || measured.reason() == Reason.RECOVERING
                 ? exemption(request, evidence)
                 : null;
@@ -219,11 +225,11 @@ public final class Decision {
     }
 
     /**
-     * Finds the replication lag among the findings of a store: its first metric in seconds that the replicas report,
-     * or else the metric named {@code lag}, or else the first metric, which can be a heartbeat query. If a PostgreSQL
-     * primary reports a higher lag of its standbys, that lag is returned.
+     * Selects the result that represents a store's replication lag: that of the first metric that is read from the
+     * hosts in seconds or is named {@code lag}, or else that of the store's first metric, which can be a heartbeat
+     * query. If a PostgreSQL primary reports a higher lag of its standbys, that lag is returned.
      *
-     * @param fallback returned if the lag has no value, which is possible if it is only watched
+     * @param fallback returned if the lag has no value, which is possible if the lag is a watch-only metric
      */
     private static Finding findLag(List<Finding> findings, List<MetricSpec> metrics, Finding fallback) {
         Finding lag = findings.getFirst();
@@ -242,7 +248,7 @@ public final class Decision {
         return lag.reason().hasValue() ? lag : fallback;
     }
 
-    /** Returns whether a metric is the lag of standbys that freno watches through their primary. */
+    /** Returns whether a metric is the lag of PostgreSQL standbys as reported by their primary. */
     private static boolean isStandbyLag(MetricSpec metric) {
         return metric.isAge() && metric.ask() == MetricSpec.Ask.FOLLOWERS;
     }
@@ -258,7 +264,8 @@ public final class Decision {
                 first.foresight() && !request.isRead(),
                 aggregate,
                 nowNanos);
-        // The recovery period holds back only writes, because reads add no lag.
+        // After a store has refused writes, it keeps refusing them for its recovery period. Read checks pass during
+        // that period, because reads add no lag.
         if (store.recovering() && !request.isRead() && found.reason() == Reason.OK) {
             found = found.withReason(Reason.RECOVERING);
         }
@@ -269,7 +276,7 @@ public final class Decision {
         findings.add(found);
         for (int i = 1; i < metrics.size(); i++) {
             MetricSpec metric = metrics.get(i);
-            // The threshold of a read check limits the lag of all replicas, wherever that lag is measured.
+            // The threshold sent with a read check also applies to the standby lag that a PostgreSQL primary reports.
             findings.add(evaluate(
                     metric,
                     own != null && isStandbyLag(metric) ? own : metric.threshold(),
@@ -343,7 +350,10 @@ public final class Decision {
         return new Finding(metric.name(), reason, value, threshold, host, age(atNanos, nowNanos), failure, load, pace);
     }
 
-    /** Returns the load of the host with the highest value, or of a host with growing lag if that load is higher. */
+    /**
+     * Returns a metric's load: its highest value divided by the threshold. For a host with growing lag, the growth in
+     * seconds per second is added to that host's load, and the higher of the two loads is returned.
+     */
     private static double load(Aggregate.Collected collected, double threshold) {
         double load = Finding.load(collected.value(), threshold);
         Trend rising = collected.rising();
@@ -358,12 +368,12 @@ public final class Decision {
     }
 
     /**
-     * Selects the finding that decides the check: the first by {@link #rank}, and among equals the one with the highest
-     * load. Among failures, a server that is down is preferred, because a dead primary makes the metrics of its
-     * replicas fail too.
+     * Selects the metric result that decides a check: the one whose reason comes first by {@link #rank}, and among
+     * equals the one with the highest load. Among failures, a server that is down is preferred, because a dead primary
+     * makes the metrics of its replicas fail too.
      *
-     * <p>Watch-only metrics are left out, except for the first metric if the check brings its own threshold. Returns
-     * null if no metric remains.
+     * <p>Watch-only metrics, which never refuse writes, are left out, except for the first metric if the check brings
+     * its own threshold. Returns null if no metric remains.
      */
     private static @Nullable Finding decisive(List<Finding> findings, List<MetricSpec> metrics, boolean hasThreshold) {
         Finding decisive = null;
@@ -386,8 +396,8 @@ public final class Decision {
     }
 
     /**
-     * Returns whether the host of a finding is certainly down. A timeout proves that only for the primary, because the
-     * lag probe of a replica also times out if just its primary is unreachable.
+     * Returns whether a failed probe shows that the host is down. A failed connect always does. A timeout does only for
+     * the primary, because the lag probe of a replica also times out if just its primary is unreachable.
      */
     private static boolean isDown(Finding finding, MetricSpec metric) {
         return finding.failure() == FailureKind.CONNECT

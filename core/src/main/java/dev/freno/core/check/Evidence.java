@@ -27,10 +27,10 @@ public record Evidence(
         Rules rules,
         Moment now,
         Map<StoreKey, RequiredStore> others) {
-    /** The state of a store that must also be healthy for a check of the requested store to pass. */
+    /** The state of a second store that the checked store requires: a check passes only if both stores are healthy. */
     public record RequiredStore(StoreState store, boolean lowPriorityMarked, boolean shareDomainHealthy) {}
 
-    /** Creates the snapshot for a store that requires no other store. */
+    /** Creates the inputs of a check for a store that depends on no other store. */
     public Evidence(
             boolean leading,
             boolean storeTypeKnown,
@@ -42,7 +42,10 @@ public record Evidence(
         this(leading, storeTypeKnown, store, lowPriorityMarked, shareDomainHealthy, rules, now, Map.of());
     }
 
-    /** Returns this snapshot with a required store in place of the requested store. */
+    /**
+     * Returns the same check inputs for one of the stores that the checked store requires, so that this store can be
+     * decided too.
+     */
     Evidence forStore(RequiredStore other) {
         return new Evidence(
                 leading,

@@ -30,15 +30,18 @@ public record Finding(
         @Nullable FailureKind failure,
         double load,
         double pace) {
-    /** The highest load that is reported. Without a cap, a threshold of 0 would give an infinite load. */
+    /**
+     * The upper limit of the load (a metric's value divided by its threshold) that is reported to clients. Without a
+     * limit, a threshold of 0 would give an infinite load.
+     */
     private static final double MAX_LOAD = 1000;
 
     private static final double THOUSAND = 1000;
 
-    /** The age of a finding that has neither a value nor a failed probe. */
+    /** Marks a metric result that has no age, because there is neither a measured value nor a failed probe. */
     public static final long NO_AGE = -1;
 
-    /** Creates a finding whose load is reported to jobs unchanged. */
+    /** Creates a metric result for which jobs are paced by the actual load: {@code pace} equals {@code load}. */
     public Finding(
             String metric,
             Reason reason,
@@ -51,7 +54,9 @@ public record Finding(
         this(metric, reason, value, threshold, host, ageNanos, failure, load, load);
     }
 
-    /** Creates a finding for a value that is not known to be growing. */
+    /**
+     * Creates a metric result whose load is simply the value divided by the threshold, with nothing added for growth.
+     */
     public Finding(
             String metric,
             Reason reason,
@@ -90,7 +95,10 @@ public record Finding(
         return new Finding(metric, other, value, threshold, host, ageNanos, failure, load, pace);
     }
 
-    /** Returns this finding for a watch-only metric: the value is kept, but it never refuses a write. */
+    /**
+     * Returns a copy of this result that allows the check and has a load of 0. Used for a watch-only metric, whose
+     * value is displayed but never refuses a write.
+     */
     Finding asWatchOnly() {
         return new Finding(metric, Reason.OK, value, threshold, host, ageNanos, failure, 0, 0);
     }

@@ -14,7 +14,10 @@ public enum Reason {
     SHARE_DOMAIN,
     NO_LEADER,
     NO_APP,
-    /** The lag is growing, and would exceed the threshold even if writes stopped now. Needs foresight to be enabled. */
+    /**
+     * The lag is growing, and would exceed the threshold even if writes stopped now. Reported only if {@code Foresight}
+     * is enabled in the configuration.
+     */
     THRESHOLD_AHEAD,
     /** The store would refuse the check, but an operator has exempted this app. */
     EXEMPT,
@@ -23,7 +26,9 @@ public enum Reason {
     /** The store has refused writes, and has not yet been healthy for the configured recovery period. */
     RECOVERING;
 
-    /** Returns whether this reason is based on a measured value, rather than on a missing one. */
+    /**
+     * Returns whether a check with this reason has a measured value to report. A failed probe, for example, has none.
+     */
     public boolean hasValue() {
         return this == OK || this == THRESHOLD_EXCEEDED || this == THRESHOLD_AHEAD || this == RECOVERING;
     }

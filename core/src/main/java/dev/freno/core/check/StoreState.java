@@ -56,8 +56,8 @@ public record StoreState(
 
     /**
      * Returns whether the last readings prove, without a new probe, that every metric that can refuse a check is still
-     * within its threshold. That is possible only for lags that cannot grow faster than the clock: one host whose value
-     * may jump makes the result false.
+     * within its threshold. For example, a lag of 0.2 s measured 0.5 s ago is at most 0.7 s now. The result is false if
+     * any counted value can grow faster than the clock, as {@code Seconds_Behind_Source} can.
      *
      * @param threshold replaces the threshold of the first metric; null for a write check
      */

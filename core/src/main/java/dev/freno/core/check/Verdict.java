@@ -6,7 +6,7 @@ import dev.freno.core.store.StoreKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a check. */
+/** The decision on a check: whether the app may write, and why. */
 public sealed interface Verdict {
     Reason reason();
 
@@ -53,17 +53,22 @@ public sealed interface Verdict {
             Finding lag,
             List<Finding> findings,
             @Nullable Required required) implements Verdict {
-        /** Creates the verdict of a store that requires no other store. */
+        /** Creates a metric-based verdict for a store that depends on no other store. */
         public Measured(Reason reason, Finding decisive, List<Finding> findings) {
             this(reason, decisive, decisive, findings, null);
         }
 
-        /** Returns a copy of this verdict without the verdicts of the required stores. */
+        /**
+         * Returns a copy of this verdict that covers only the checked store, and not the other stores that it requires.
+         */
         public Measured withoutDependencies() {
             return new Measured(reason, decisive, lag, findings, null);
         }
 
-        /** Adds the verdicts of the required stores. If one of those stores blocks the check, its reason is used. */
+        /**
+         * Returns a copy with the verdicts of the other stores that the checked store requires. If one of those stores
+         * refuses the check, the copy has that store's reason.
+         */
         Measured withRequired(Required others) {
             Dependency blocking = others.blocker();
             return new Measured(
@@ -81,8 +86,8 @@ public sealed interface Verdict {
         }
 
         /**
-         * Follows the chain of required stores to the store that caused the refusal. Returns null if no required store
-         * blocks the check.
+         * Returns the store that caused the refusal, if the checked store requires other stores, directly or
+         * indirectly, and one of them refuses. Otherwise returns null.
          */
         public @Nullable Dependency blocker() {
             Dependency first = required == null ? null : required.blocker();
@@ -90,7 +95,10 @@ public sealed interface Verdict {
             return next == null ? first : next;
         }
 
-        /** Returns whether the decisive metric has a value, so that a load can be reported. */
+        /**
+         * Returns whether the metric that decided the check has a measured value, so that the answer can include a load
+         * (the value divided by the threshold).
+         */
         public boolean hasLoad() {
             return decisive.reason().hasValue();
         }

@@ -12,8 +12,8 @@ import java.util.List;
  */
 public final class Backlog {
     /**
-     * A replica with a smaller backlog counts as caught up. Its apply rate is then unknown, because it may have been
-     * idle.
+     * A replica whose backlog is smaller than this number of bytes counts as caught up. Its apply rate is then unknown,
+     * because it may have been idle.
      */
     static final double FEW_BYTES = 1e6;
 
@@ -39,7 +39,8 @@ public final class Backlog {
             return 0;
         }
         samples.add(new Sample(applied, atNanos));
-        // Adding FEW_BYTES avoids a division by zero: the estimate for a stalled replica grows with the stall.
+        // Catch-up time = backlog / apply rate. Adding CAUGHT_UP_BYTES avoids a division by zero if the replica is
+        // stalled; the estimate then grows with the length of the stall.
         double seconds = missingBytes * ((atNanos - samples.getFirst().atNanos) / NANOS) / (appliedBytes + FEW_BYTES);
         while (samples.size() > 1 && atNanos - samples.get(1).atNanos >= RATE_WINDOW_NANOS) {
             samples.removeFirst();

@@ -49,8 +49,9 @@ public interface Position {
     }
 
     /**
-     * Returns whether this position has newer transactions of the given server than that server's own position,
-     * {@code other}. In healthy replication this lasts only a moment, because the two are probed at different times.
+     * Returns whether this position has transactions of the given server that are missing from that server's own
+     * position, {@code other}. In healthy replication a replica appears ahead of its primary only briefly, because the
+     * two servers are probed at different times.
      */
     default boolean isAheadOf(Position other, String server) {
         return false;
@@ -68,14 +69,17 @@ public interface Position {
     }
 
     /**
-     * Describes the transactions of the other position that this position lacks although it has later ones, as a clause
-     * for a message. Returns null if there is no such gap.
+     * Describes a gap in this position, such as a hole in a GTID set: transactions of the other position that are
+     * missing here although later ones are present. Returns a clause for a message, or null if there is no gap.
      */
     default @Nullable String gap(Position other) {
         return null;
     }
 
-    /** Returns the cause of a {@link #gap}, if it has a known remedy; null otherwise. */
+    /**
+     * Returns the diagnosed cause of a {@linkplain #gap gap} in this position's transactions, or null if no cause with
+     * a remedy is known.
+     */
     default @Nullable Cause gapCause() {
         return null;
     }
@@ -88,8 +92,9 @@ public interface Position {
     }
 
     /**
-     * Returns this position together with the transactions that a relay has {@linkplain #omitsTransactions omitted},
-     * provided that this position contains everything that the relay has logged. Otherwise returns this position.
+     * Returns this replica position plus the transactions that its relay (an intermediate replica) has
+     * {@linkplain #omitsTransactions skipped without logging them}, which the replica can never receive. Returns this
+     * position unchanged if the replica still lacks something that the relay has logged.
      */
     default Position withOmittedBy(Position relay) {
         return this;

@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe: use it from one thread, or under the owner's lock.
  */
 public final class PositionClock {
-    /** The number of samples above which old samples are thinned out: about three minutes at ten samples a second. */
+    /**
+     * When more positions of the primary than this are recorded, old ones are thinned out. At ten probes a second, that
+     * happens after about three minutes.
+     */
     static final int MAX_SAMPLES = 2_048;
 
     /**
-     * Thinning drops a sample that is closer to its predecessor than this fraction of its age. The fraction is doubled
-     * until enough samples are dropped.
+     * When the recorded positions are thinned out, a position is dropped if the time since the previous one is less
+     * than this fraction of its age. The fraction is doubled until enough positions are dropped.
      */
     private static final double THINNING_FRACTION = 0.005;
 
@@ -34,7 +37,7 @@ public final class PositionClock {
      */
     private record Sample(long firstNanos, long completeNanos, Position position) {}
 
-    /** Returns an independent copy with the same samples. */
+    /** Returns an independent copy of the primary's recorded positions. */
     public PositionClock copy() {
         PositionClock copy = new PositionClock();
         copy.samples.addAll(samples);
@@ -56,7 +59,7 @@ public final class PositionClock {
     public void add(Position position, long askedNanos, long completeNanos) {
         newestNanos = askedNanos;
         if (!samples.isEmpty() && !position.isComparableWith(samples.getLast().position())) {
-            samples.clear(); // the old samples cannot be compared with the new position
+            samples.clear(); // The primary's new position is not comparable with the recorded ones.
         }
         boolean isIdle = !samples.isEmpty() && samples.getLast().position().covers(position);
         if (isIdle && !position.covers(samples.getLast().position())) {
@@ -116,8 +119,8 @@ public final class PositionClock {
     }
 
     /**
-     * Describes the missing transactions that keep a replica from covering the next sample although it has later ones,
-     * or returns null. See {@link Position#gap}.
+     * Describes a gap in a replica's transactions, such as a hole in its GTID set, that keeps the replica from reaching
+     * the next recorded position of the primary. Returns null if there is none. See {@link Position#gap}.
      */
     public @Nullable String gap(Position applied) {
         int covered = countCoveredSamples(applied);
@@ -127,11 +130,11 @@ public final class PositionClock {
     }
 
     private int countCoveredSamples(Position applied) {
-        // Binary search: each sample covers the earlier ones, so the samples that the replica covers come first. After
-        // a failover, a replica may not be known to cover the old primary's samples. Its lag is then overestimated,
-        // never underestimated.
+        // Binary search for the newest recorded position that the replica has applied, which works because each
+        // position contains the earlier ones. After a failover, a replica may not be known to contain the old primary's
+        // positions. Its lag is then overestimated, never underestimated.
         int rest = samples.size();
-        int covered = applied.covers(newest()) ? rest : 0; // most replicas are caught up
+        int covered = applied.covers(newest()) ? rest : 0; // Shortcut, because most replicas are caught up.
         while (covered < rest) {
             int middle = (covered + rest) >>> 1;
             if (applied.covers(samples.get(middle).position())) {

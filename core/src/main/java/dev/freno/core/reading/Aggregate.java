@@ -30,14 +30,17 @@ public sealed interface Aggregate {
             @Nullable Trend rising,
             boolean mayJump)
             implements Aggregate {
-        /** Creates the aggregate of a metric that is not an age, and so has no trends. */
+        /**
+         * Creates the combined value of a metric that is not a time-based lag, such as {@code Threads_running}, so that
+         * no growth is tracked.
+         */
         public Collected(double value, InstanceKey host, long atNanos, long staleAfterNanos) {
             this(value, host, atNanos, staleAfterNanos, null, null, true);
         }
     }
 
     /**
-     * The aggregate of a metric if more hosts have failed than the ignore rules allow.
+     * The result for a metric if the probes of more hosts have failed than the store's ignore rules tolerate.
      *
      * @param host the first failed host, in the order of names
      * @param failure the host's failure; for {@link FailureKind#STALE}, its time is that of the outdated value

@@ -10,7 +10,10 @@ package dev.freno.core.reading;
  *     pessimistic, but never too optimistic
  */
 public record Aggregation(Aggregate aggregate, long reviewAtNanos, boolean exact) {
-    /** Creates an exact aggregation, which was computed from all hosts. */
+    /**
+     * Creates a metric's aggregate that was computed from all hosts, rather than updated incrementally, and is
+     * therefore exact.
+     */
     public Aggregation(Aggregate aggregate, long reviewAtNanos) {
         this(aggregate, reviewAtNanos, true);
     }

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Aggregator {
     /**
-     * How long an aggregate that leaves out a joining host stays valid after that host should be counted. It is
-     * normally recomputed sooner, but the freno process can stall.
+     * A new host is left out of a metric's aggregate until its grace period ends or its first reading is due. The
+     * aggregate stays valid this much longer. It is normally recomputed sooner, but the freno process can stall.
      */
     private static final long OVERDUE_NANOS = 100_000_000;
 
@@ -51,7 +51,10 @@ public final class Aggregator {
     private final IgnoreRules ignore;
     private final long freshnessNanos;
     private final long nowNanos;
-    /** The values of all counted hosts. Collected only if the ignore rules allow dropping the highest values. */
+    /**
+     * The values of all hosts that count for the metric. Filled only if {@code IgnoreHostsCount} is above 0, because
+     * only then must the values be sorted to drop the highest.
+     */
     private final List<Candidate> values;
 
     private @Nullable Value worst;
@@ -61,7 +64,10 @@ public final class Aggregator {
     private boolean mayJump;
     private @Nullable InstanceKey lowestFailed;
     private @Nullable Failure lowestFailure;
-    /** The failed hosts that count against {@link IgnoreRules#hosts()}. */
+    /**
+     * The hosts whose probe has failed, and which use up the {@linkplain IgnoreRules#hosts() number of hosts that may
+     * be ignored}.
+     */
     private final List<InstanceKey> failed = new ArrayList<>(0);
 
     private final List<InstanceKey> unreachable = new ArrayList<>(0);
@@ -188,7 +194,10 @@ public final class Aggregator {
                 after.trend());
     }
 
-    /** Merges the new lag trend of one host into an aggregate. */
+    /**
+     * Updates the two lag trends that a metric's aggregate keeps (highest possible lag, highest load) with the new
+     * trend of one host.
+     */
     private static Aggregation withTrend(
             Aggregation present, long reviewAtNanos, Aggregate.Collected outcome, @Nullable Trend latest) {
         Trend oldest = outcome.oldest();
@@ -274,7 +283,7 @@ public final class Aggregator {
         reviewAtNanos = Math.min(reviewAtNanos, lastGood + 1);
     }
 
-    /** Includes a value that the ignore rules have not dropped in the result. */
+    /** Includes one host's value, which was not ignored, in the running maximum and in the worst lag trends. */
     private void countValue(HostReading reading, Value value) {
         InstanceKey host = reading.host();
         if (worst == null || worstHost == null || isWorse(value.value(), host, worst.value(), worstHost)) {

@@ -23,7 +23,7 @@ public record HostReading(
         @Nullable Reading reading,
         long graceUntilNanos,
         @Nullable Trend trend) {
-    /** The end time of a grace period that does not exist: it is earlier than any real time. */
+    /** The value of {@code graceUntilNanos} for a host that has no grace period. It is earlier than any real time. */
     public static final long NO_GRACE = Long.MIN_VALUE;
 
     /** Creates the state of a host that has no grace period. */
@@ -90,7 +90,10 @@ public record HostReading(
         };
     }
 
-    /** Returns the time until which a new host is left out of the aggregate although its status is {@code COUNTED}. */
+    /**
+     * Returns the time until which a new host is left out of the metric's aggregate: the end of its grace period or, if
+     * that is later and the host has no reading yet, the time at which its first reading is due.
+     */
     long uncountedUntilNanos(long freshnessNanos) {
         return reading == null ? Math.max(graceUntilNanos, sinceNanos + freshnessNanos) : graceUntilNanos;
     }

@@ -19,7 +19,7 @@ public enum HostStatus {
     /** The host is a consumer, such as a replication slot, that has lost the log it needs or has long been inactive. */
     ABANDONED,
 
-    /** The host is new in the store and not counted yet; {@link Joining} has the reason. */
+    /** The host is new in the store, and its values do not affect checks yet. {@link Joining} lists the reasons. */
     JOINING,
     COUNTED
 }

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param cause the diagnosed problem; null if there is only the text
  */
 public record Note(String text, @Nullable Cause cause) {
-    /** Creates a note that has a text but no diagnosed cause. */
+    /** Creates an explanation that consists only of a text, without a known problem and its remedy. */
     public static Note of(String text) {
         return new Note(text, null);
     }
 
-    /** Joins several notes into one, which keeps the first diagnosed cause. Returns null if all notes are null. */
+    /**
+     * Joins several explanations with semicolons, and keeps the first diagnosed problem. Returns null if all are null.
+     */
     public static @Nullable Note all(@Nullable Note... notes) {
         List<Note> some = Arrays.stream(notes).filter(Objects::nonNull).toList();
         return some.isEmpty()

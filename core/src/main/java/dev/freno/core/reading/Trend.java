@@ -61,7 +61,8 @@ public record Trend(
         private static final HeartbeatInterval UNKNOWN = new HeartbeatInterval(Long.MAX_VALUE, Long.MAX_VALUE, 0);
 
         /**
-         * Records a step of the heartbeat time. Steps up to half the time between the readings are ignored as jitter.
+         * Updates the estimated heartbeat interval with the amount by which a host's heartbeat timestamp has advanced
+         * between two probes. An advance of up to half the time between the probes is ignored as jitter.
          */
         private HeartbeatInterval next(long stepNanos, long gapNanos) {
             if (stepNanos <= gapNanos / 2) {

@@ -28,7 +28,10 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
         return new Scope(store(), alert()).text();
     }
 
-    /** Returns the precedence of this rule: among an app's active rules of one kind, the highest weight wins. */
+    /**
+     * Returns the precedence of this rule. If an app has several active throttles, or several active exemptions, the
+     * one with the highest precedence applies.
+     */
     double weight();
 
     /**
@@ -49,7 +52,10 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
         return store() == null ? app() : app() + "/" + store();
     }
 
-    /** Returns the rule with the highest weight for each {@link #name}, in the order of the input. */
+    /**
+     * Keeps one rule for each display name ({@code app} or {@code app/store}): the rule with the highest
+     * {@linkplain #weight precedence}. The order of the input is preserved.
+     */
     static <T extends AppRule> Collection<T> byName(Collection<T> rules) {
         Map<String, T> byName = new LinkedHashMap<>();
         rules.forEach(rule -> byName.merge(rule.name(), rule, AppRule::heavierOf));
@@ -60,7 +66,10 @@ public sealed interface AppRule extends Rule permits Throttle, Exemption {
         return one.weight() >= other.weight() ? one : other;
     }
 
-    /** Returns the rule with the higher weight, or the first rule in a tie. A null argument is ignored. */
+    /**
+     * Returns the rule with the higher {@linkplain #weight precedence}, or the first rule in a tie. A null argument is
+     * ignored.
+     */
     static <T extends AppRule> @Nullable T heavier(@Nullable T one, @Nullable T other) {
         if (one == null || other == null) {
             return one == null ? other : one;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param everywhere the operator's rule for all stores; null if there is none
  * @param byScope all other rules, by {@linkplain AppRule#scope scope}
  * @param byAlerts for each store, the alert rule that expires last; the empty name stands for all stores. All alert
- *     rules have the same weight, so a check needs only this one
+ *     rules have the same precedence, so a check needs only this one
  */
 record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScope, Map<String, T> byAlerts) {
     static <T extends AppRule> AppRules<T> none() {
@@ -36,7 +36,7 @@ record AppRules<T extends AppRule>(@Nullable T everywhere, Map<String, T> byScop
         return Map.copyOf(latest);
     }
 
-    /** Returns the active rule with the highest weight among the rules for this store and those for all stores. */
+    /** Returns the app's active rule with the highest precedence, among its rules for this store and for all stores. */
     @Nullable T findHeaviest(String store, long nowMillis) {
         T operatorRule = AppRule.heavier(
                 ifActive(byScope.isEmpty() ? null : byScope.get(store), nowMillis), ifActive(everywhere, nowMillis));

@@ -24,7 +24,7 @@ public record Exemption(String app, @Nullable String store, Expiry expiry, RuleO
         }
     }
 
-    /** Returns the expiry time, so that the exemption that ends last wins. */
+    /** Returns the expiry time as the precedence, so that of several exemptions the one that ends last applies. */
     @Override
     public double weight() {
         return expiry.epochMillis();

@@ -21,7 +21,7 @@ public sealed interface RuleCommand {
             return null;
         }
 
-        /** Returns the {@linkplain AppRule#scope scope} that identifies the affected rule among the app's rules. */
+        /** Returns the store and the alert of the rule that this command changes, as one {@link Scope} text. */
         default @Nullable String scope() {
             return new Scope(store(), alert()).text();
         }
@@ -51,7 +51,7 @@ public sealed interface RuleCommand {
             Expiry defaultExpiry,
             RuleOrigin origin)
             implements OfApp {
-        /** Creates an operator's throttle command, which belongs to no alert. */
+        /** Creates a throttle command that an operator has sent, as opposed to a monitoring alert. */
         public ThrottleApp(
                 String app,
                 @Nullable String store,
@@ -80,7 +80,7 @@ public sealed interface RuleCommand {
     /** Removes the throttle for exactly this app, store and alert. Does nothing if there is no such throttle. */
     record UnthrottleApp(
             String app, @Nullable String store, @Nullable Alert alert, RuleOrigin origin) implements OfApp {
-        /** Creates an operator's unthrottle command, which belongs to no alert. */
+        /** Creates an unthrottle command that an operator has sent, as opposed to a monitoring alert. */
         public UnthrottleApp(String app, @Nullable String store, RuleOrigin origin) {
             this(app, store, null, origin);
         }

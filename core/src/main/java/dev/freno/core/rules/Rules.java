@@ -97,7 +97,10 @@ public final class Rules {
         return match(app, store, store, nowMillis);
     }
 
-    /** Returns the throttle that applies to an app on a store with two names, or null. Rules for either name apply. */
+    /**
+     * Returns the throttle that applies to an app on a store, or null. Rules for either store name apply: the name that
+     * the client sent differs from the store's own name if the fallback store answers the check.
+     */
     public @Nullable Throttle match(String app, String store, String otherName, long nowMillis) {
         return throttles.match(app, store, otherName, nowMillis);
     }
@@ -107,7 +110,10 @@ public final class Rules {
         return exemption(app, store, store, nowMillis);
     }
 
-    /** Returns the active exemption of an app on a store with two names, or null. Rules for either name apply. */
+    /**
+     * Returns the active exemption of an app on a store, or null. Rules for either store name apply: the name that the
+     * client sent differs from the store's own name if the fallback store answers the check.
+     */
     public @Nullable Exemption exemption(String app, String store, String otherName, long nowMillis) {
         return exemptions.match(app, store, otherName, nowMillis);
     }
@@ -176,7 +182,10 @@ public final class Rules {
         };
     }
 
-    /** Returns commands that remove the throttles of the matching alerts for the command's app and store. */
+    /**
+     * Returns the commands that remove an app's throttles on one store that the selected monitoring alerts have
+     * created.
+     */
     private Stream<RuleCommand> removeAlertThrottles(RuleCommand.OfApp command, Predicate<Alert> which) {
         return throttles
                 .findAlertRules(command.app(), command.store())
@@ -224,7 +233,10 @@ public final class Rules {
         return throttles.size() + exemptions.size() + skippedHosts.size();
     }
 
-    /** Returns whether a command from {@link #commandsFor} adds a rule, rather than changing or removing one. */
+    /**
+     * Returns whether a command would add a rule, rather than change or remove one. The command must use the stored
+     * spelling of the name, as those from {@link #commandsFor} do.
+     */
     public boolean addsRule(RuleCommand command) {
         return switch (command) {
             case RuleCommand.ThrottleApp t -> throttles.findExact(t.app(), t.scope()) == null;
@@ -389,7 +401,7 @@ public final class Rules {
         return given == null ? otherwise : given;
     }
 
-    @SuppressWarnings("ReferenceEquality") // an unchanged rule set is returned as the same object
+    @SuppressWarnings("ReferenceEquality") // An unchanged rule set is returned as the same object.
     private Rules withThrottles(RulesByApp<Throttle> changed) {
         return changed == throttles ? this : new Rules(changed, exemptions, skippedHosts, hostsByName);
     }

@@ -68,7 +68,7 @@ final class RulesByApp<T extends AppRule> {
 
     /**
      * Returns the rule that applies to an app on a store, or null. The most specific app name with an active rule is
-     * used, and among that name's rules the one with the highest weight.
+     * used, and among that name's rules the one with the highest precedence.
      *
      * @param app the app's normalized name
      * @param otherName a second name of the store, or the same name again
@@ -124,8 +124,8 @@ final class RulesByApp<T extends AppRule> {
     }
 
     /**
-     * Returns the spellings under which an app has active rules for exactly this store, highest weight first. Returns
-     * the given name if there are none.
+     * Returns the spellings of an app's name, such as {@code Billing} and {@code billing}, that have an active rule for
+     * exactly this store, highest precedence first. Returns the given name if there are none.
      */
     List<String> storedNames(String app, @Nullable String store, long nowMillis) {
         List<String> names = rulesOfAllSpellings(app)

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record Scope(@Nullable String store, @Nullable Alert alert) {
     private static final Pattern OF_ALERT = Pattern.compile("([^/]*)/alert-([0-9a-f]{1,32})-([0-9a-z]{1,12})");
 
-    /** Parses a scope from the result of {@link #text}, or from a plain store name. */
+    /** Parses the store and alert of a rule from their {@linkplain #text stored text}, or from a plain store name. */
     public static Scope parse(@Nullable String text) {
         Matcher alert = OF_ALERT.matcher(text == null ? "" : text);
         if (!alert.matches()) {
@@ -27,7 +27,10 @@ public record Scope(@Nullable String store, @Nullable Alert alert) {
                 new Alert(alert.group(2), Long.parseLong(alert.group(3), Character.MAX_RADIX)));
     }
 
-    /** Returns the stored form of this scope, which is null for an operator's rule on all stores. */
+    /**
+     * Returns the store and alert of a rule as the text that is persisted: the store name, followed by
+     * {@code /alert-GROUP-TIME} for the rule of an alert. Returns null for an operator's rule on all stores.
+     */
     public @Nullable String text() {
         return alert == null
                 ? store

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record Throttle(
         String app, @Nullable String store, @Nullable Alert alert, double ratio, Expiry expiry, RuleOrigin origin)
         implements AppRule {
-    /** Creates an operator's throttle, which belongs to no alert. */
+    /** Creates a throttle that an operator has set, as opposed to a monitoring alert. */
     public Throttle(String app, @Nullable String store, double ratio, Expiry expiry, RuleOrigin origin) {
         this(app, store, null, ratio, expiry, origin);
     }
@@ -34,7 +34,7 @@ public record Throttle(
         return store == null && alert == null && ratio == 1;
     }
 
-    /** Returns the ratio, so that the strictest throttle wins. */
+    /** Returns the ratio of refused checks as the precedence, so that of several throttles the strictest applies. */
     @Override
     public double weight() {
         return ratio;

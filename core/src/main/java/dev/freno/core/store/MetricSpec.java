@@ -44,7 +44,8 @@ public record MetricSpec(
         }
 
         /**
-         * Returns whether the metric is read from each of the store's hosts or replicas, rather than from one source.
+         * Returns whether the metric is read from each of the store's hosts or replicas, rather than from the primary
+         * or from an external service.
          */
         public boolean isOfHosts() {
             return this == ALL || this == REPLICAS;

@@ -22,7 +22,10 @@ public record StoreSpec(
      * @param fallback whether this store answers checks for unconfigured store names of its type
      */
     public record Policy(List<StoreKey> required, @Nullable Recovery recovery, boolean fallback) {
-        /** The policy of a store whose checks depend only on its own metrics. */
+        /**
+         * The default policy: the store depends on no other store, has no recovery period, and is not a fallback for
+         * unconfigured store names.
+         */
         public static final Policy NONE = new Policy(List.of(), null, false);
 
         public Policy {

@@ -10,11 +10,11 @@ public enum AccessLevel {
     /** Needs no permission: a load balancer can test whether the node is alive, and whether it is the leader. */
     OPEN,
     ASK,
-    /** May read the node's reports on stores, hosts, rules and apps. */
+    /** A client with this access level may read the node's reports on stores, hosts, rules and apps. */
     OBSERVE,
-    /** May set and remove rules, for example throttle an app or skip a host. */
+    /** A client with this access level may set and remove rules, for example throttle an app or skip a host. */
     OPERATE,
-    /** May administer the node itself, or its group of nodes. */
+    /** A client with this access level may administer the node itself, or its group of nodes. */
     ADMINISTER;
 
     /** Parses an access level from the configuration. {@code none} means {@link #OPEN}, which every client has. */

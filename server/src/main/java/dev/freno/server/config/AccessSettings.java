@@ -25,7 +25,10 @@ public record AccessSettings(
         Map<String, Token> tokens,
         Map<String, AccessLevel> certificates,
         @Nullable Path file) {
-    /** Anonymous clients may operate, as in the original freno, whose clients cannot log in. */
+    /**
+     * The default access settings: anonymous clients may throttle apps and skip hosts, as in the original freno, whose
+     * clients cannot log in.
+     */
     public static final AccessSettings DEFAULT = everybodyMay(AccessLevel.OPERATE);
 
     static final String FILE = "AccessFile";

@@ -170,7 +170,7 @@ public final class ConfigKeys {
                 StaticHostsSettings.Hosts | list of strings | [] | | `name`, `name:port`, `[::1]` or `[::1]:port`
                 """));
 
-    /** The configuration keys of the core, without the keys that features add. */
+    /** The catalog of the server's own configuration keys, without the keys that optional features add. */
     static final ConfigKeys CORE = new ConfigKeys(List.of());
 
     private final List<Table> tables;
@@ -195,7 +195,10 @@ public final class ConfigKeys {
     private static final Pattern STORE_KEY =
             Pattern.compile("(?i)clusters?|hosts|(haproxy|proxysql|vitess|patroni|dns|statichosts)settings");
 
-    /** Matches SSLMode, UseTLS and ssl_ca, but not AccessLog or TTLSecs. */
+    /**
+     * Matches configuration keys that look like TLS settings, such as SSLMode, UseTLS and ssl_ca, but not AccessLog or
+     * TTLSecs.
+     */
     private static final Pattern TLS_KEY =
             Pattern.compile("(?i:(ssl|tls).*|.*(ssl|tls)|.*(_ssl|_tls|cert|encrypt).*)|.*(SSL|Ssl|(?<!T)TLS|Tls).*");
 
@@ -232,7 +235,7 @@ public final class ConfigKeys {
                 .toList();
         protecting = Stream.concat(
                         marked("protects").stream().map(name -> name.substring(name.lastIndexOf('.') + 1)),
-                        Stream.of("apps", "level")) // keys of users and tokens
+                        Stream.of("apps", "level")) // The two keys that restrict what a user or a token may do.
                 .toList();
     }
 
@@ -284,7 +287,10 @@ public final class ConfigKeys {
                     isBounded && range.group(2) != null ? Double.parseDouble(range.group(2)) : most);
         }
 
-        /** The unit of time that the key's name ends with; null if the key is no duration. */
+        /**
+         * Returns the time unit that a configuration key's name ends with, such as milliseconds for
+         * {@code CacheMillis}, or null if the key is not a duration.
+         */
         @Nullable ChronoUnit timeUnit() {
             if (name.endsWith("Millis")) {
                 return ChronoUnit.MILLIS;
@@ -356,7 +362,8 @@ public final class ConfigKeys {
         String key = member.name().toLowerCase(Locale.ROOT);
         Place place = member.place();
         boolean isStoreSection = known.contains("throttlethreshold");
-        if (isStoreSection && key.equals("proxysqlcapacitysettings")) { // briefly in the original freno
+        // The original freno had this key for a short time, so explain what replaces it.
+        if (isStoreSection && key.equals("proxysqlcapacitysettings")) {
             context.problem(
                     place,
                     "is not known, nor to the original any more: to spare a primary, give a cluster MetricQuery"
@@ -379,7 +386,8 @@ public final class ConfigKeys {
         }
         // Some users disable a key by prefixing its name with _, # or //, which earlier versions accepted.
         boolean isSetAside = key.startsWith("_") || key.startsWith("#") || key.startsWith("//");
-        boolean isPrometheusKey = key.equals("max_version"); // a Prometheus key, not a typo of min_version
+        // max_version is a valid key of Prometheus' TLS settings, so it must not be reported as a typo of min_version.
+        boolean isPrometheusKey = key.equals("max_version");
         for (String name : isStoreSection || isSetAside || isPrometheusKey ? List.<String>of() : protecting) {
             String lower = name.toLowerCase(Locale.ROOT);
             int maxDistance = Math.min(MAX_TYPO_DISTANCE, name.length() / 3);
@@ -411,7 +419,8 @@ public final class ConfigKeys {
     }
 
     /**
-     * Whether an unknown key is a section of {@code Stores}, or contains clusters or hosts outside of a known cluster.
+     * Returns whether an unknown configuration key seems to define stores, which would then be ignored: the key is a
+     * section of {@code Stores}, or contains clusters or hosts outside of a known cluster.
      */
     private static boolean describesStore(Json member) {
         String path = member.place().path();
@@ -426,7 +435,10 @@ public final class ConfigKeys {
                 || value.parts().stream().anyMatch(ConfigKeys::containsStoreKey);
     }
 
-    /** Names the known key that differs from a mistyped key in few letters; empty if there is none. */
+    /**
+     * Returns a "did you mean" hint with the valid configuration key that is closest to a mistyped key, or "" if no key
+     * is close enough.
+     */
     private String suggestKey(String key, Set<String> known, String introduction) {
         return byName.keySet().stream()
                 .map(name -> name.substring(name.lastIndexOf('.') + 1))

@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a node's configuration. Reads the files named by its arguments and no other state of the machine. */
+/**
+ * Loads a node's configuration. The result depends only on the files, flags and environment variables that the caller
+ * passes in, and on the files that these refer to.
+ */
 public final class ConfigLoader {
     private ConfigLoader() {}
 
@@ -128,7 +131,8 @@ public final class ConfigLoader {
         List<Json> sources = files(from, context);
         String name = sources.isEmpty() ? "" : sources.getLast().place().source();
         List<Problem> unreadable = context.problems();
-        addAccessFile(sources, context); // the access file can configure TLS
+        // The access file can configure TLS, which determines whether the node's URL uses https.
+        addAccessFile(sources, context);
         Section root = Section.root(sources, name, context);
         String file = root.at("ListenPort").source();
         return new LocalSettings(
@@ -227,7 +231,10 @@ public final class ConfigLoader {
     public sealed interface ConfigResult {
         List<Problem> warnings();
 
-        /** The warnings about stores and TLS settings that have no effect. */
+        /**
+         * Returns the warnings about configured stores and TLS settings that freno ignores, such as a store in a
+         * misspelled section.
+         */
         default List<Problem> ignoredSettings() {
             return warnings().stream().filter(Problem::isIgnoredSetting).toList();
         }

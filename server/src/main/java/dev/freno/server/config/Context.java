@@ -42,7 +42,11 @@ final class Context {
     private final Set<Problem> warnings = new LinkedHashSet<>();
     private final Map<String, Object> untilRestart = new LinkedHashMap<>();
 
-    /** @param stateDirectory the default for {@code RaftDataDir}; null if that key is required */
+    /**
+     * Starts one reading of a configuration, with no problems found yet.
+     *
+     * @param stateDirectory the default for {@code RaftDataDir}; null if that key is required
+     */
     Context(Map<String, String> environment, @Nullable Path stateDirectory, ConfigKeys keys) {
         this.keys = keys;
         this.live = keys.marked("live");
@@ -65,7 +69,7 @@ final class Context {
         }
     }
 
-    /** Warns that a store or a TLS setting has no effect. See {@link Problem#isIgnoredSetting}. */
+    /** Records a warning that a configured store or TLS setting has no effect. See {@link Problem#isIgnoredSetting}. */
     void ignored(Place place, String text) {
         Problem warning = sanitize(place, text);
         warnings.add(new Problem(warning.place(), warning.text(), true));
@@ -151,7 +155,10 @@ final class Context {
                         .replaceAll(variable -> Matcher.quoteReplacement(String.valueOf(valueOf(variable))));
     }
 
-    /** As in a shell, the text after {@code :-} replaces a variable that is unset or empty. */
+    /**
+     * Returns the value of an environment variable reference, or null if the variable is not set. As in a shell,
+     * <code>${NAME:-default}</code> gives the default if the variable is unset or empty.
+     */
     private @Nullable String valueOf(MatchResult variable) {
         String[] nameAndDefault = variable.group(1).split(":-", 2);
         String value = environment.get(nameAndDefault[0]);

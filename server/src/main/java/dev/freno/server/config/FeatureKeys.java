@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 /** Declares and reads the configuration keys of one feature, such as memcached or alerts. Thread-safe. */
 public interface FeatureKeys {
     /**
-     * Returns the feature's key descriptions in the format of {@link ConfigKeys}, by table name. The name of a new
-     * table is followed by a space and the JSON path of its keys.
+     * Returns the descriptions of a feature's configuration keys, in the format of {@link ConfigKeys}. The map key is
+     * the name of the manual's table that lists them; for a new table, a space and the JSON path of its keys follow the
+     * name.
      */
     default Map<String, String> keys() {
         return Map.of();

@@ -58,7 +58,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         return new Json(context, name, place, JsonToken.START_OBJECT, "", List.of(member));
     }
 
-    /** Returns a copy of this JSON object with other members. */
+    /** Returns a copy of this JSON object with its members replaced by the given ones. */
     Json withParts(List<Json> members) {
         return new Json(context, name, place, type, literal, members);
     }
@@ -105,16 +105,19 @@ record Json(Context context, String name, Place place, JsonToken type, String li
     IllegalArgumentException isNot(String expected) {
         String shown = !isText()
                 ? type.isScalarValue() ? literal : kind()
-                // A URL may contain a password.
+                // Do not quote a URL in the error message, because it may contain a password.
                 : literal.contains("://") ? "a URL" : "\"" + literal + "\"";
-        // The variable's value is not shown: a wrong name can lead to a password.
+        // The error message omits the environment variable's value, because a mistyped name could select a password.
         String remark = hasVariable() && !expected.contains("list") && !expected.contains("object")
                 ? ", whose variable contains something else"
                 : "";
         return new IllegalArgumentException("expected " + expected + ", found " + shown + remark);
     }
 
-    /** Converts this value with the reader. If the reader rejects the value, reports a problem and returns null. */
+    /**
+     * Converts this configuration value with the given function. If the function throws
+     * {@link IllegalArgumentException}, reports a configuration error and returns null.
+     */
     <T> @Nullable T read(Function<Json, @Nullable T> reader) {
         try {
             return reader.apply(this);
@@ -147,7 +150,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
     }
 
     /**
-     * Reads a whole number, which can come from a variable.
+     * Reads an integer from the configuration. The integer can also come from an environment variable.
      *
      * @param unit what the number counts, if the key also takes a duration such as {@code "2s"}; otherwise null
      */
@@ -163,7 +166,10 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         return Integer.parseInt(digits);
     }
 
-    /** Reads a number, which can come from a variable. A duration such as {@code "500ms"} is converted to seconds. */
+    /**
+     * Reads a number from the configuration, which can also come from an environment variable. A duration such as
+     * {@code "500ms"} is converted to seconds.
+     */
     double number(double min) {
         if (!type.isNumeric() && !isText()) {
             throw isNot("a number");
@@ -176,16 +182,19 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         if (value < min) {
             throw new IllegalArgumentException(digits + " is less than " + (long) min);
         }
-        return value + 0.0; // turns -0.0 into 0.0
+        return value + 0.0; // Adding 0.0 turns -0.0 into 0.0.
     }
 
-    /** Whether this is a text with a unit of time, such as {@code "1s"}. */
+    /** Returns whether this configuration value is a string with a unit of time, such as {@code "1s"}. */
     boolean isDuration() {
         String text = isText() ? context.expandIfSet(literal) : null;
         return text != null && DURATION.matcher(text.strip()).matches();
     }
 
-    /** Returns the digits of a number that a variable contains, or of a duration converted to the unit. */
+    /**
+     * Extracts a number from a configuration string: a duration such as {@code "2s"}, converted to the given unit, or
+     * the value of an environment variable. Throws {@link IllegalArgumentException} for any other string.
+     */
     private String numberInText(@Nullable ChronoUnit unit, String expected) {
         String text = text();
         Matcher duration = DURATION.matcher(text);
@@ -213,7 +222,7 @@ record Json(Context context, String name, Place place, JsonToken type, String li
         return isText() && literal.contains("${");
     }
 
-    /** Reads true or false, which can come from a variable. */
+    /** Reads a boolean from the configuration. The boolean can also come from an environment variable. */
     boolean flag() {
         String word = hasVariable() ? text().toLowerCase(Locale.ROOT) : type.isBoolean() ? literal : "";
         if (!word.equals("true") && !word.equals("false")) {

@@ -33,7 +33,10 @@ public final class JsonFile {
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();
 
-    /** Creates parsers that refuse texts beyond {@link #MAX_TEXT} and nesting beyond {@link #MAX_DEPTH}. */
+    /**
+     * Returns a builder of JSON parsers that reject strings longer than {@link #MAX_TEXT} and nesting deeper than
+     * {@link #MAX_DEPTH}.
+     */
     public static JsonFactoryBuilder bounded() {
         return new JsonFactoryBuilder()
                 .streamReadConstraints(StreamReadConstraints.builder()
@@ -54,7 +57,8 @@ public final class JsonFile {
     }
 
     /**
-     * Returns the file's object, or null after reporting a problem. A missing optional file is null without a problem.
+     * Parses a configuration file as one JSON object. Returns null after reporting an error, and also, without an
+     * error, if an optional file is missing.
      */
     static @Nullable Json read(Path file, boolean mustExist, Context context) {
         Place place = new Place(file.toString(), 0, "");
@@ -74,7 +78,7 @@ public final class JsonFile {
         return null;
     }
 
-    /** Returns the object in these bytes, or null after reporting a problem. */
+    /** Parses the content of a configuration file as one JSON object. Returns null after reporting an error. */
     static @Nullable Json parse(byte[] bytes, Place place, Context context) throws IOException {
         try (JsonParser parser = FACTORY.createParser(bytes)) {
             JsonFile reading = new JsonFile(parser, context);

@@ -57,7 +57,8 @@ public record NodeConfig(
     static NodeConfig read(Section root, Plugins plugins, BiFunction<Section, Identity, GroupSettings> groupReader) {
         int port = root.integer("ListenPort");
         Identity identity = Identity.read(root);
-        root.flag("EnableProfiling"); // has no effect, but is type-checked
+        // EnableProfiling is a key of the original freno. It has no effect here, but its type is checked.
+        root.flag("EnableProfiling");
         return new NodeConfig(
                 port,
                 root.maybe(

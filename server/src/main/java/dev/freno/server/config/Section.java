@@ -40,6 +40,8 @@ public final class Section {
     private final Set<String> readKeys = new HashSet<>();
 
     /**
+     * Creates a configuration section by merging the JSON objects that all files and flags have at one key path.
+     *
      * @param object the key of this JSON object, for look-ups in {@link ConfigKeys}; empty if the user chooses its name
      */
     private Section(Place place, String object, List<Json> latestFirst, @Nullable Section parent, Context context) {
@@ -148,7 +150,10 @@ public final class Section {
         return has(key) ? this : parent == null ? null : parent.findDefiningSection(key);
     }
 
-    /** Creates an empty section at {@code key.name} that inherits all its values from this section. */
+    /**
+     * Creates a configuration section for an object that the files omit, such as a default metric. The section has the
+     * path {@code key.name}, and inherits all its values from this section.
+     */
     public Section missing(String key, String name) {
         return new Section(place.key(key).key(name), "", List.of(), this, context);
     }
@@ -256,7 +261,8 @@ public final class Section {
     /** Reads a path that is relative to freno's working directory. Returns null if the key is not set. */
     public @Nullable Path path(String key) {
         Path path = maybe(key, text -> Path.of(text));
-        boolean isFlag = at(key).source().startsWith("--"); // relative paths are normal in flags
+        // Do not warn of a relative path in a command-line flag, where it is normal.
+        boolean isFlag = at(key).source().startsWith("--");
         if (path != null && !path.isAbsolute() && !isFlag) {
             warning(
                     key,
@@ -298,7 +304,7 @@ public final class Section {
         return result;
     }
 
-    /** Reports an error at this key, which makes the whole configuration invalid. */
+    /** Reports an error in the value of a configuration key. Any error makes the whole configuration invalid. */
     public void problem(String key, String text) {
         context.problem(at(key), text);
     }
@@ -311,12 +317,15 @@ public final class Section {
         context.warning(place, text);
     }
 
-    /** Reports a warning at this key. The configuration stays valid. */
+    /** Reports a warning about the value of a configuration key. The configuration stays valid. */
     public void warning(String key, String text) {
         context.warning(at(key), text);
     }
 
-    /** Warns that a store or a TLS setting at this key has no effect. See {@link Problem#isIgnoredSetting}. */
+    /**
+     * Reports a warning that the store or TLS setting at a configuration key has no effect. See
+     * {@link Problem#isIgnoredSetting}.
+     */
     void ignored(String key, String text) {
         context.ignored(at(key), text);
     }

@@ -28,7 +28,8 @@ public sealed interface SourceSettings {
      * @param port the default port of the hosts
      */
     static SourceSettings read(Section cluster, int port) {
-        cluster.items("VitessCells", text -> text); // valid with every kind of host discovery
+        // Mark VitessCells as read, so that it is not reported as unknown if the cluster does not use Vitess.
+        cluster.items("VitessCells", text -> text);
         Map<String, Function<Section, SourceSettings>> kinds = new LinkedHashMap<>();
         kinds.put("HAProxySettings", settings -> HaProxy.read(settings, port));
         kinds.put("ProxySQLSettings", settings -> ProxySql.read(settings, cluster));
@@ -43,8 +44,9 @@ public sealed interface SourceSettings {
             long set = cluster.context().keys().within(key).stream()
                     .filter(settings::isSet)
                     .count();
-            // Hostgroup 0 is common in ProxySQL. But a JSON encoder that dumps an unused section also writes
-            // HostgroupID 0; such a dump is recognized by its User key.
+            // A host discovery section whose values are all empty or 0 counts as absent, but 0 is a common ProxySQL
+            // hostgroup. So HostgroupID 0 counts, unless the section has a User key too: a JSON encoder that dumps an
+            // unused section writes all keys.
             boolean isHostgroup0 = settings.has("HostgroupID") && !settings.has("User");
             if (set > 0 || isHostgroup0) {
                 found.put(key, kind.apply(settings));
@@ -83,9 +85,9 @@ public sealed interface SourceSettings {
     /**
      * A fixed list of hosts.
      *
-     * @param unwatchable those of the hosts that stand for a replica which the primary lists, but which freno cannot
-     *     log in to, each with the reason. freno does not connect to such a host: the host fails with its reason until
-     *     an operator skips it. Only {@code freno serve --database} has such hosts
+     * @param unwatchable the hosts that are placeholders for replicas which the primary lists, but which freno cannot
+     *     log in to, each with the reason. freno does not connect to such a host, and reports it as failed until an
+     *     operator skips it. Only {@code freno serve --database} has such hosts
      */
     record Static(List<InstanceKey> hosts, Map<InstanceKey, String> unwatchable) implements SourceSettings {
         public Static {

@@ -60,7 +60,10 @@ public record StoreConfig(
         return new StoreConfig(spec, kind, probe, other, ignoredHosts, httpCheck, signals, features);
     }
 
-    /** Why freno cannot watch the replica that a host stands for; null for a host that freno connects to. */
+    /**
+     * Returns why freno cannot monitor a replica that its primary lists, for example because the replica refuses the
+     * login. Returns null for a host that freno connects to.
+     */
     public @Nullable String whyUnwatchable(InstanceKey host) {
         return source instanceof SourceSettings.Static fixed
                 ? fixed.unwatchable().get(host)
@@ -87,7 +90,10 @@ public record StoreConfig(
             Duration interval, Duration longest, Duration cache, Duration deadline, Duration dormant) {
         public static final Duration DEFAULT_DEADLINE = Duration.ofSeconds(1);
 
-        /** Creates probe settings with the default {@code MaxProbeMillis}, for a store that never becomes dormant. */
+        /**
+         * Creates probe settings with the default {@code MaxProbeMillis}, for a store that is probed at the same rate
+         * whether or not clients check it.
+         */
         public ProbeSettings(Duration interval, Duration cache, Duration deadline) {
             this(interval, Duration.ofMillis(500), cache, deadline, Duration.ZERO);
         }

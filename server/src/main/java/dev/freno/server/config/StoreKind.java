@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public interface StoreKind {
-    /** The threshold of the lag if the configuration has none. */
+    /** The default threshold for replication lag, in seconds. */
     double DEFAULT_LAG_SECONDS = 1;
 
     /** Returns the store type as it appears in URLs and store keys, such as {@code mysql}. */
     String type();
 
-    /** Returns the name of this kind's section in {@code Stores}, such as {@code MySQL}. */
+    /** Returns the key under {@code Stores} in the configuration for this kind of database, such as {@code MySQL}. */
     String section();
 
     /**

@@ -41,13 +41,16 @@ final class StoreReader {
             Measure.NUMBER, Ask.ELSEWHERE, Double.NaN, SignalSettings.PAUSE, KindMetric.Counts.ALWAYS, null);
 
     /**
-     * A lower {@code RecoveryThreshold}, in seconds, causes a warning, because even a healthy store may never reach it.
+     * A {@code RecoveryThreshold} below this many seconds causes a warning, because even a healthy store may never
+     * reach such a low lag.
      */
     private static final double MIN_REACHABLE_RECOVERY_SECONDS = 0.1;
 
     private static final String REQUIRED = "RequiredClusters";
 
-    /** A lower lag threshold, in seconds, causes a warning: network round trips alone can make a replica exceed it. */
+    /**
+     * A lag threshold below this many seconds causes a warning: network round trips alone can make a replica exceed it.
+     */
     private static final double MIN_REACHABLE_LAG_SECONDS = 0.1;
 
     /**
@@ -79,8 +82,9 @@ final class StoreReader {
     }
 
     /**
-     * Reads the section of a kind and its alias, such as {@code MySQL} and {@code MariaDB}. Each has its own defaults.
-     * Earlier versions ignored the alias, so a mistake in that section drops its stores, but is no error.
+     * Reads the stores of one kind of database from its section and from its alias, such as {@code Stores.MySQL} and
+     * {@code Stores.MariaDB}, each with its own defaults. Earlier versions ignored the alias section, so a mistake
+     * there only drops that section's stores with a warning, and the node still starts.
      */
     private static List<StoreConfig> readKind(StoreKind kind, Section stores, Plugins plugins) {
         StoreReader main = new StoreReader(kind, stores.section(kind.section()), plugins);
@@ -377,9 +381,9 @@ final class StoreReader {
     }
 
     /**
-     * Returns true if a configured threshold applies to this metric. An inherited threshold applies only to the first
-     * metric, because the others have other units. The number of busy sessions inherits only a threshold that was set
-     * next to {@code "MetricQuery": "busy"}, because a store's threshold is usually seconds of lag.
+     * Returns true if a configured {@code ThrottleThreshold} applies to a metric. A threshold that is inherited from
+     * the store is usually seconds of lag, so it applies only to the store's first metric. The metric {@code busy} (the
+     * number of busy sessions) inherits a threshold only from a section that also has {@code "MetricQuery": "busy"}.
      */
     private static boolean hasThreshold(Section metric, KindMetric defaults, boolean isFirst) {
         Section definingSection = metric.findDefiningSection("ThrottleThreshold");

@@ -24,7 +24,7 @@ record SyntaxError(int line, int column, String reason) {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /**
-     * Explains the failure of a parser that has read these bytes.
+     * Locates and explains the syntax error that the JSON parser has found in a configuration file.
      *
      * <p>The file is parsed once more as text. A parser of bytes counts columns in bytes, and reports a character
      * beyond ASCII, such as a curly quote, as invalid UTF-8.
@@ -41,7 +41,10 @@ record SyntaxError(int line, int column, String reason) {
         return explain(failure, text);
     }
 
-    /** JSON begins with an ASCII character, so UTF-16 has a zero byte or a byte order mark at its start. */
+    /**
+     * Decodes a JSON file as UTF-8 or UTF-16. JSON begins with an ASCII character, so UTF-16 is recognized by a zero
+     * byte or a byte order mark at the start.
+     */
     private static String decode(byte[] bytes) {
         boolean isLittleEndian = bytes.length > 1 && (bytes[1] == 0 || bytes[0] == (byte) 0xFF);
         boolean isBigEndian = bytes.length > 1 && (bytes[0] == 0 || bytes[0] == (byte) 0xFE);
@@ -67,7 +70,7 @@ record SyntaxError(int line, int column, String reason) {
         String lineText = text.lines().skip(Math.max(0, line - 1L)).findFirst().orElse("");
         Matcher word = UNQUOTED_WORD.matcher(message);
         if (word.lookingAt()) {
-            // The parser reports the end of the word.
+            // The JSON parser reports the column at which an unquoted word ends, so search backwards for its start.
             int start = lineText.lastIndexOf(word.group(1), column);
             int first = word.group(1).codePointAt(0);
             String remedy = first == '$'
@@ -108,7 +111,10 @@ record SyntaxError(int line, int column, String reason) {
                 message.replaceAll("'[^']{2,}'", "'…'").replaceAll(": enable .*| \\(start marker .*", ""));
     }
 
-    /** An invisible character, such as a no-break space, is recognizable only by its code point. */
+    /**
+     * Describes an unexpected character for an error message. An invisible character, such as a no-break space, is
+     * shown as its code point.
+     */
     private static String describeCharacter(int character) {
         if (character > ' ' && character < 0x7F) {
             return character == '\'' ? "single quote (')" : "'" + Character.toString(character) + "'";

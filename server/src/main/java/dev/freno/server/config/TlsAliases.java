@@ -22,7 +22,10 @@ final class TlsAliases {
     private static final String MODE = "Mode";
     private static final String CA = "CA";
 
-    /** The key inside {@code TLS} for each alias, which is written here without case and separators. */
+    /**
+     * Maps each alias of a TLS setting, such as {@code sslrootcert}, to its key in the {@code TLS} object. The aliases
+     * are in lower case, without {@code _} and {@code -}.
+     */
     private static final Map<String, String> KEYS =
             Map.of("sslmode", MODE, "tlsmode", MODE, "sslrootcert", CA, "sslca", CA);
 
@@ -46,7 +49,7 @@ final class TlsAliases {
         return mapChildren(translateKeys(kind), "Clusters", TlsAliases::translateKeys);
     }
 
-    /** Applies a function to each object inside the member with this name. */
+    /** Applies a function to each JSON object under the given key, such as each cluster under {@code Clusters}. */
     private static Json mapChildren(Json object, String name, UnaryOperator<Json> function) {
         return object.withParts(object.parts().stream()
                 .map(member -> member.name().equalsIgnoreCase(name) && member.isObject()
@@ -87,7 +90,10 @@ final class TlsAliases {
         return store.withParts(storeKeys);
     }
 
-    /** Adds the translation of an alias to the keys of {@code TLS}. Returns false if there is none to add. */
+    /**
+     * Translates an alias such as {@code SSLMode}, and adds the result to the keys of the {@code TLS} object. Returns
+     * false if the alias or its value is not recognized, or if {@code TLS} already has that key.
+     */
     private static boolean addTranslation(String alias, Json value, List<Json> tlsKeys) {
         String key = KEYS.get(normalize(alias));
         boolean isSetAside = alias.startsWith("_");

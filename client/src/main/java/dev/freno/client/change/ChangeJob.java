@@ -26,22 +26,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a large change to a table. Each call of {@link #next} writes at most one small transaction, and the caller
- * decides when the next one may follow. After a failure, the job reconnects, and continues from the checkpoint that the
- * server has.
+ * One run of a bulk change to a table. Each call of {@link #next} writes at most one small transaction, so the caller
+ * can throttle between the calls. After a failure, the job reconnects, and resumes from the checkpoint that is stored
+ * in the database.
  *
- * <p>Confined to a thread.
+ * <p>Not thread-safe.
  */
 public final class ChangeJob implements AutoCloseable {
     /**
-     * How a job runs.
+     * The options for one run of a job.
      *
-     * @param name that of its checkpoint; null for a job without one
-     * @param typedNanos when the command was typed, by {@link System#nanoTime}. A job whose end was reported before that
-     *     is started again. Null if a finished job is never started again
-     * @param chunk how long a chunk should take
-     * @param fixedChunkRows for tests that must be repeatable, the number of rows in each chunk; otherwise 0
-     * @param childrenFirst whether a delete follows the foreign keys, and deletes the child rows in chunks, too
+     * @param name the name under which the job's checkpoint is saved; null for a job without a checkpoint
+     * @param typedNanos when the user started the command, by {@link System#nanoTime}. If an earlier job of this name
+     *     was reported as finished before that time, a new job starts. Null if a finished job is never started again
+     * @param chunk the target duration of one chunk
+     * @param fixedChunkRows a fixed number of rows per chunk, for repeatable tests; 0 to adapt the chunk size
+     * @param childrenFirst whether a delete follows the foreign keys, and also deletes the child rows in chunks
      */
     public record Options(
             @Nullable String name,
@@ -59,14 +59,14 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /**
-     * The result of a dry run, which has changed nothing.
+     * The result of a dry run, whose changes were rolled back.
      *
-     * @param rows how many rows were in the chunks that were tried
-     * @param changed how many of them the first statement would change
-     * @param time how long that took, without the rollback
-     * @param warnings what would take long on a large table
-     * @param examples some of the rows that match, if the job has a single condition
-     * @param tables how many rows those chunks would change in each table
+     * @param rows the number of rows in the chunks that were tried
+     * @param changed the number of those rows that the job's first statement would change
+     * @param time the duration of the changes, without the rollback
+     * @param warnings descriptions of what would be slow on a large table, such as a table scan in each chunk
+     * @param examples a few matching rows, if the job has a single {@code WHERE} condition
+     * @param tables the number of rows that the tried chunks would change in each table
      */
     public record Trial(
             long rows,
@@ -85,17 +85,17 @@ public final class ChangeJob implements AutoCloseable {
     private final Transactions transactions;
     private final ChunkSize size;
 
-    // Null until the first step has succeeded.
+    // The job's plan and checkpoint storage are null until the first step has prepared the job.
     private @Nullable ChangePlan plan;
     private @Nullable JobStorage storage;
 
-    /** Null if the job needs no sample of its table. */
+    /** Detects that the table was truncated and reloaded between two runs; null if the job needs no such check. */
     private @Nullable ReloadDetector detector;
 
-    /** What earlier runs have left, until this run has started; null for a new job. */
+    /** The checkpoint of an earlier run, from which this run resumes; null for a new job. */
     private @Nullable Checkpoint earlier;
 
-    /** Null until this run has started. */
+    /** Executes the job's chunks; null until this run has found its start position. */
     private @Nullable ChunkSequence chunks;
 
     private boolean needsCleanup;
@@ -103,9 +103,9 @@ public final class ChangeJob implements AutoCloseable {
     private String server = "";
 
     /**
-     * Connects to no server yet.
+     * Creates a run of a job. The connection to the database is opened by the first step.
      *
-     * @param notices gets what the user should know, as sentences
+     * @param notices receives messages for the user, such as the warning that a table cannot roll back
      */
     public ChangeJob(Task task, Options options, Sessions sessions, Consumer<String> notices) {
         this.task = task;
@@ -117,10 +117,11 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /**
-     * Does the next step. The first step plans the job, the second finds where it starts, and most others change a chunk.
+     * Executes the job's next step. The first step plans the job, the second finds the start position, and most later
+     * steps change one chunk.
      *
-     * @throws IllegalArgumentException if the job cannot be done in chunks
-     * @throws IllegalStateException if the job must not go on
+     * @throws IllegalArgumentException if the job cannot be split into chunks
+     * @throws IllegalStateException if continuing the job would be unsafe
      */
     public Step next() {
         try {
@@ -153,7 +154,7 @@ public final class ChangeJob implements AutoCloseable {
                     open -> ResumeCheck.withEarlierKey(
                             open, planned, opened.store().read(open)));
         }
-        // A job that can start over looks at its first rows again in any case.
+        // A job that can start over rereads the table's first rows anyway, so it need not detect a reloaded table.
         if (options.name() != null && !planned.canStartOver() && plan().key().isUnique()) {
             connection.setAutoCommit(true);
             detector = new ReloadDetector(connection, transactions.dialect(), plan());
@@ -214,7 +215,7 @@ public final class ChangeJob implements AutoCloseable {
         }
     }
 
-    /** Sets {@link #earlier}. */
+    /** Reads the saved checkpoint, and sets the field {@link #earlier} to the checkpoint to resume, if any. */
     private @Nullable Saved readCheckpoint(JobStorage from) throws SQLException {
         return transactions.read(Purpose.CHANGE, connection -> {
             Saved saved = from.store().read(connection);
@@ -224,7 +225,10 @@ public final class ChangeJob implements AutoCloseable {
         });
     }
 
-    /** The failed transaction may have been committed, or another run may have done chunks meanwhile. */
+    /**
+     * Reconnects after a failure, and rereads the checkpoint: the failed transaction may have been committed after all,
+     * or a concurrent run may have completed more chunks.
+     */
     private void reconnect() throws SQLException {
         transactions.connect();
         String latest = transactions.dialect().server(transactions.connection());
@@ -302,7 +306,10 @@ public final class ChangeJob implements AutoCloseable {
                 position.kept());
     }
 
-    /** Without a checkpoint, nothing shows whether a chunk whose commit was in doubt has to be repeated. */
+    /**
+     * Classifies a database error as retryable or final. If the connection was lost during a commit, and there is no
+     * checkpoint that shows whether the chunk was committed, the error is final for a job that is unsafe to repeat.
+     */
     private SqlFailure classify(SQLException cause) {
         SqlFailure failure = SqlFailure.of(cause);
         ChunkSequence started = chunks;
@@ -323,9 +330,9 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /**
-     * Changes a chunk or two and rolls them back. Called instead of {@link #next}.
+     * Performs a dry run: changes a few chunks, and rolls each chunk back. Called instead of {@link #next}.
      *
-     * @throws IllegalArgumentException if the job cannot be done in chunks, or cannot be rolled back
+     * @throws IllegalArgumentException if the job cannot be split into chunks, or if a table cannot roll back
      */
     public Trial tryOut() throws SQLException {
         try {
@@ -336,9 +343,9 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /**
-     * Begins to count the rows that this run still has to change. Called between steps.
+     * Takes a snapshot for counting the rows that this run still has to change. Call this method between two steps.
      *
-     * @return null if the job has no single condition, or if it has a key list
+     * @return null if the job has no single {@code WHERE} condition, works from a key list, or is finished
      */
     public @Nullable MatchCount startCount() throws SQLException {
         ChangePlan.Matching matching = plan().matching();
@@ -352,8 +359,9 @@ public final class ChangeJob implements AutoCloseable {
     }
 
     /**
-     * Plain SQL that changes the listed rows which the job has left alone because it cannot tell whether they still
-     * match. Empty if there are none, or if a trigger or a policy has kept the rows.
+     * Returns SQL with which the user can change the rows that the job skipped because it could not verify that they
+     * still match. Empty if no rows were skipped for that reason; rows that a trigger or a row security policy
+     * protected are not included.
      */
     public String keptRowsStatement() throws SQLException {
         KeyList list = chunks == null ? null : chunks.checkpoint().list();
@@ -365,14 +373,14 @@ public final class ChangeJob implements AutoCloseable {
                 KeptRows.statements(connection, plan(), matching, storage().store(), list));
     }
 
-    /** Records that the user has seen the end, so that the same command starts a new job next time. */
+    /** Marks the checkpoint as reported to the user, so that the same command starts a new job next time. */
     public void report() throws SQLException {
         if (storage != null && storage.store() instanceof TableStore table) {
             inLastTransaction(table::report);
         }
     }
 
-    /** Reconnects if the job's connection is closed or has timed out, and closes it afterwards. */
+    /** Runs one transaction after the job's end, reconnecting if necessary, and then closes the connection. */
     private <T> T inLastTransaction(Transactions.Work<T> work) throws SQLException {
         try {
             if (!transactions.isConnected() || !transactions.connection().isValid(VALIDATION_SECONDS)) {
@@ -393,7 +401,7 @@ public final class ChangeJob implements AutoCloseable {
         return Objects.requireNonNull(storage, "the first step has succeeded");
     }
 
-    /** Closes the connection. A later step opens another. */
+    /** Closes the job's database connection. A later step opens a new connection. */
     @Override
     public void close() {
         transactions.disconnect();

@@ -30,9 +30,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of a job that has started. It owns the current checkpoint, and saves it in the transaction of each chunk.
+ * Executes the chunks of a running job, one after another. Holds the job's current checkpoint, and saves the checkpoint
+ * in the transaction of each chunk.
  *
- * <p>Confined to a thread.
+ * <p>Not thread-safe.
  */
 final class ChunkSequence {
     private static final int ROUND_TRIPS = 3;
@@ -44,10 +45,10 @@ final class ChunkSequence {
     private final @Nullable ReloadDetector detector;
     private final ChunkSize size;
 
-    /** How long the statements of a chunk spend on the network, which is the same for one row and for a thousand. */
+    /** The network round-trip time of a chunk's statements, which does not depend on the size of the chunk. */
     private final long networkNanos;
 
-    /** The parts of the key list, until all of them are stored. */
+    /** The parts of the job's key list, held in memory until all parts are written to the checkpoint store. */
     private List<String> listParts;
 
     private Checkpoint checkpoint;
@@ -74,8 +75,8 @@ final class ChunkSequence {
     }
 
     /**
-     * Finds where the run starts, and saves that before any row is changed. Of two runs that start at the same time, one
-     * fails here, and then resumes the job of the other.
+     * Finds the start position of this run, and saves a checkpoint before any row is changed. If two runs of a job
+     * start at the same time, one run fails to save its checkpoint, and then resumes the job of the other run.
      *
      * @param earlier the checkpoint to resume; null for a new job
      */
@@ -148,7 +149,10 @@ final class ChunkSequence {
         return checkpoint;
     }
 
-    /** Adopts the checkpoint that the server has. Returns false if that belongs to a job which another run has begun. */
+    /**
+     * Continues from the checkpoint that was reread from the database. Returns false if this run cannot continue from
+     * that checkpoint, for example because another run has restarted the job.
+     */
     boolean continueFrom(Checkpoint saved) {
         boolean isSameJob = saved.run().equals(checkpoint.run())
                 && saved.state() != State.EXPIRED
@@ -225,7 +229,7 @@ final class ChunkSequence {
         return next;
     }
 
-    /** How many rows this run has to change, if all of them have been found; otherwise null. */
+    /** Returns the number of rows that this run has to change, or null if not all matching rows have been found. */
     @Nullable Long matchingRows() {
         return checkpoint.position().finished() ? null : chunker.matchingRows();
     }
@@ -238,13 +242,13 @@ final class ChunkSequence {
         return chunker.rowsAhead(checkpoint.position());
     }
 
-    /** The key up to which all rows are done, for people. */
+    /** Returns the key up to which all rows are processed, formatted for progress messages; empty if there is none. */
     String place() {
         String at = checkpoint.position().at();
         return at == null ? "" : chunker.toText(at);
     }
 
-    /** The same for the checkpoint of an earlier run. */
+    /** Returns the key up to which an earlier run has processed all rows, for messages; empty if there is none. */
     static String place(Checkpoint earlier) {
         String at = earlier.position().at();
         return at == null || earlier.position().finished() || earlier.list() != null

@@ -30,17 +30,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Changes a few chunks of a job, and rolls each of them back. Confined to a thread. */
+/** Performs a dry run: changes a few chunks of a job, and rolls each chunk back. Not thread-safe. */
 final class DryRun {
-    /** As many rows as a job begins with. */
+    /** The size of a dry run's first chunk, which equals the size of the first chunk of a real job. */
     private static final int FIRST_ROWS = 100;
 
-    /** A larger chunk gives a better estimate of the time, unless the first one was slow. */
+    /** The size of a dry run's second chunk, which improves the time estimate. Skipped if the first chunk was slow. */
     private static final int MORE_ROWS = 900;
 
     private static final long QUICK_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** In a smaller table, a scan is as good as an index. */
+    /** Query plans are only checked for tables with more rows than this, because scanning a small table is cheap. */
     private static final long SMALL_TABLE = 10_000;
 
     private static final int EXAMPLES = 3;
@@ -65,9 +65,10 @@ final class DryRun {
     }
 
     /**
-     * Tries the first rows, and if none of them would change, some from the middle.
+     * Tries chunks at the start of the table. If those chunks change no row, also tries chunks from the middle of an
+     * integer key's range.
      *
-     * @throws IllegalArgumentException if a table that would be changed cannot roll back
+     * @throws IllegalArgumentException if the storage engine of a changed table cannot roll back
      */
     ChangeJob.Trial run() throws SQLException {
         Connection connection = transactions.connection();
@@ -106,7 +107,7 @@ final class DryRun {
                 rows, changed, Duration.ofNanos(workedNanos), List.copyOf(warnings), examples, tables);
     }
 
-    /** The search is complete, so that the dry run also shows whether there are too many keys. */
+    /** Lists the keys of all matching rows in memory, so that the dry run also detects a key list that is too long. */
     private Chunker listedKeys() throws SQLException {
         KeySearch search = KeySearch.run(transactions, plan, Objects.requireNonNull(plan.matching()));
         MemoryStore store = new MemoryStore();
@@ -154,7 +155,7 @@ final class DryRun {
         ChangePlan.Matching matching = plan.matching();
         List<Template> statements = plan.statements();
         if (matching != null && matching.analysis().readsOwnTable()) {
-            // MySQL explains no DELETE with a subquery on its own table.
+            // MySQL cannot EXPLAIN a DELETE that has a subquery on the same table, so explain a SELECT instead.
             String select = plan.selectKeys("(" + matching.where() + ") AND " + matching.alias() + Template.CHUNK);
             statements = List.of(statements.get(0).of(select));
         }
@@ -171,7 +172,7 @@ final class DryRun {
         return found;
     }
 
-    /** Some of the rows that would be changed, with the names of their columns. */
+    /** Returns a few rows that the job would change, each formatted as {@code column = value} pairs. */
     private List<String> examples(Connection connection) throws SQLException {
         List<String> examples = new ArrayList<>();
         ChangePlan.Matching matching = plan.matching();

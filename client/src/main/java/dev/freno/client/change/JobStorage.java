@@ -17,17 +17,18 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Where a job keeps its checkpoint, and what follows if it can keep none.
+ * The store for a job's checkpoint, and the consequences if the job cannot save a checkpoint.
  *
- * @param name that of the checkpoint, with the tenant; empty if there is no checkpoint
- * @param refusalIfStillMatching for an update without a checkpoint, which is only safe to repeat if the rows that it has
- *     changed no longer match; otherwise empty
+ * @param name the checkpoint's name, including the tenant; empty if the job has no checkpoint
+ * @param refusalIfStillMatching the error to report if updated rows still match the condition, because without a
+ *     checkpoint a restart would update those rows twice; empty if the job needs no such check
  */
 record JobStorage(CheckpointStore store, String name, AfterStop afterStop, String refusalIfStillMatching) {
     /**
-     * Creates {@code freno_jobs} if necessary.
+     * Opens the checkpoint store for a job, and creates the table {@code freno_jobs} if necessary.
      *
-     * @throws IllegalArgumentException if a command can have no checkpoint, and a second run would change rows twice
+     * @throws IllegalArgumentException if the command cannot save a checkpoint, and a second run would change rows
+     *     twice
      */
     static JobStorage open(
             Transactions transactions, Task task, ChangePlan plan, ChangeJob.Options options, Consumer<String> notices)
@@ -68,7 +69,11 @@ record JobStorage(CheckpointStore store, String name, AfterStop afterStop, Strin
                 new MemoryStore(), "", plan.isIdempotent() ? AfterStop.REPEATS_SAFELY : AfterStop.STARTS_OVER, "");
     }
 
-    /** @param problem a line with the cause, and further lines with the remedy */
+    /**
+     * Falls back to running without a checkpoint, or refuses the job if a restart would change rows twice.
+     *
+     * @param problem the reason why {@code freno_jobs} is unusable in the first line, and the remedy in further lines
+     */
     private static JobStorage withoutCheckpoint(ChangePlan plan, String problem, Consumer<String> notices) {
         String[] lines = problem.split("\n", 2);
         String refusal = lines[0] + ", so the job can keep no checkpoint. After a stop, the same command would change"

@@ -12,7 +12,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes the SQL that changes the listed rows which a job has left alone, for a user who has looked at them. */
+/** Generates SQL for the rows that a job has skipped, so that the user can review the rows and then change them. */
 final class KeptRows {
     private static final int KEYS_PER_STATEMENT = 5_000;
 

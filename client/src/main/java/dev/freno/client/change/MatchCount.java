@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the rows that a job still has to change, on a connection of its own, while the job goes on. The snapshot is
- * taken between two chunks, so the count and the job's own counts add up exactly.
+ * Counts the rows that a job still has to change, on a separate connection, while the job continues. The snapshot is
+ * taken between two chunks, so this count and the job's own row counts add up exactly.
  */
 public final class MatchCount {
     private final Transactions transactions;
@@ -26,7 +26,11 @@ public final class MatchCount {
         this.condition = condition;
     }
 
-    /** @param ahead the part of the table that is left; null for all of it */
+    /**
+     * Opens a connection and takes the snapshot in which the matching rows will be counted.
+     *
+     * @param ahead the part of the table that the job has not processed yet; null for the whole table
+     */
     static MatchCount start(Sessions sessions, ChangePlan plan, Matching matching, @Nullable ChunkRows ahead)
             throws SQLException {
         Condition matches = new Condition("(" + matching.where() + ")", List.of());
@@ -34,7 +38,7 @@ public final class MatchCount {
         try {
             transactions.connect();
             transactions.begin(Sessions.Purpose.COUNT, true);
-            // On MySQL, the first read of a table takes the snapshot.
+            // On MySQL, a transaction's snapshot is taken by its first read of a table.
             Sql.text(transactions.connection(), "SELECT 1 FROM " + plan.key().table() + " LIMIT 1");
         } catch (SQLException | RuntimeException failed) {
             transactions.disconnect();
@@ -48,7 +52,7 @@ public final class MatchCount {
                         : matches.and(plan.key().of(matching.alias()).condition(ahead)));
     }
 
-    /** Counts, and closes the connection. Must be called once, on any thread. */
+    /** Counts the matching rows, and closes the connection. Must be called exactly once, on any thread. */
     public long rows() throws SQLException {
         try {
             return Long.parseLong(Sql.text(

@@ -18,17 +18,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a run resumes the checkpoint that it has found, starts a new job, or must do neither. */
+/** Decides whether a run resumes from a saved checkpoint, starts a new job, or must be refused. */
 final class ResumeCheck {
     private static final int CLOCK_READINGS = 10;
 
     private ResumeCheck() {}
 
     /**
-     * Returns the checkpoint to resume, which may be finished; null to start a new job.
+     * Returns the checkpoint to resume, which may be that of a finished job; null to start a new job.
      *
-     * @param typedNanos see {@link ChangeJob.Options}
-     * @throws IllegalStateException if resuming would skip rows, and starting again would change rows twice
+     * @param typedNanos when the user started the command; see {@link ChangeJob.Options}
+     * @throws IllegalStateException if resuming would skip rows, and starting over would change rows twice
      */
     static @Nullable Checkpoint of(
             Connection connection,
@@ -52,7 +52,8 @@ final class ResumeCheck {
                 return checkpoint;
             }
             case REPORTED -> {
-                // A command that was typed before the report belongs to the job that has just ended.
+                // A command that was started before the job's end was reported is a concurrent run of that job, and
+                // must not start a new job.
                 return typedNanos != null && isTypedAfterReport(connection, dialect, checkpoint, typedNanos)
                         ? null
                         : checkpoint;
@@ -61,11 +62,13 @@ final class ResumeCheck {
             default -> problem = problem(connection, dialect, plan, detector, store, checkpoint);
         }
         if (problem.isEmpty()) {
-            // Release 1.1 went along the key even if the condition reads what the job changes.
+            // Release 1.1 used no key list, even for a condition that reads what the job changes. Such a delete starts
+            // over, with a key list.
             boolean needsList = !plan.reason().isEmpty() && plan.isDelete() && checkpoint.list() == null;
             return needsList ? null : checkpoint;
         }
-        // A nightly purge whose list has expired evaluates its condition again, as it would have after its end.
+        // An idempotent job can start over. So can a delete whose key list has expired, such as a nightly purge, which
+        // would also have evaluated its condition again after a normal end.
         if (plan.isIdempotent() || (plan.isDelete() && checkpoint.state() == Checkpoint.State.EXPIRED)) {
             return null;
         }
@@ -79,8 +82,9 @@ final class ResumeCheck {
     }
 
     /**
-     * Compares the age of the report by the server's clock with the age of the command by this machine's clock. A slow
-     * answer makes the command seem older than it is, so the server's clock is read several times.
+     * Returns whether the command was started after the previous job's end was reported. The clocks of server and
+     * client may differ, so ages are compared instead of timestamps. Network latency makes the command seem older than
+     * it is, so the server's clock is read several times.
      */
     private static boolean isTypedAfterReport(
             Connection connection, Dialect dialect, Checkpoint checkpoint, long typedNanos) throws SQLException {
@@ -109,7 +113,7 @@ final class ResumeCheck {
         if (detector == null || hasChangedNothing(checkpoint)) {
             return "";
         }
-        // Release 1.2 kept no sample, only the identity of the table's storage.
+        // Checkpoints of release 1.2 contain no sample of rows, only the table's OID and relfilenode.
         String identity = checkpoint.sample().identity();
         String now = dialect.identity(connection, plan.key().table());
         if (checkpoint.keyColumns().isEmpty() && !identity.isEmpty() && !now.isEmpty() && !identity.equals(now)) {
@@ -130,7 +134,10 @@ final class ResumeCheck {
                 : "";
     }
 
-    /** A key list can be days old. As long as no row is changed, a new list is better, and does no harm. */
+    /**
+     * Returns whether a stopped job has a key list but has changed no row yet. Such a list can be days old, and can
+     * safely be replaced by a fresh list.
+     */
     static boolean hasUnusedList(Checkpoint checkpoint) {
         return checkpoint.state() == Checkpoint.State.RUNNING
                 && checkpoint.list() != null
@@ -145,7 +152,10 @@ final class ResumeCheck {
         return plan.key().description();
     }
 
-    /** A position belongs to its key, so a stopped job keeps that key even if the table now has a better one. */
+    /**
+     * Returns the plan with the key that the checkpoint's position refers to. A resumed job must keep using that key,
+     * even if the table has gained a better key since.
+     */
     static ChangePlan withEarlierKey(Connection connection, ChangePlan plan, @Nullable Saved saved)
             throws SQLException {
         if (saved == null || saved.checkpoint().state() != Checkpoint.State.RUNNING) {
@@ -159,7 +169,7 @@ final class ResumeCheck {
         return checkpoint.keyColumns().isEmpty() ? keyColumns(plan) : checkpoint.keyColumns();
     }
 
-    /** Releases 1.1 and 1.2 counted only the rows of the first statement. */
+    /** Adds per-table row counts to a checkpoint of release 1.1 or 1.2, which counted only the first statement. */
     private static Checkpoint withCounts(Checkpoint checkpoint, ChangePlan plan) {
         Position position = checkpoint.position();
         return position.tables().isEmpty()

@@ -4,11 +4,11 @@ import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** How often a job tries a chunk again, and how long it waits before. For one thread. */
+/** Decides whether a failed chunk is retried, and waits before the retry with exponential backoff. Not thread-safe. */
 public final class RetryPolicy {
     /**
-     * How often in a row a chunk may fail; the pauses between add up to almost a minute, in which a primary is
-     * replaced.
+     * The maximum number of consecutive failures of a chunk. The pauses between the retries add up to almost a minute,
+     * which leaves time for a failover.
      */
     private static final int MOST_FAILURES = 10;
 
@@ -20,16 +20,16 @@ public final class RetryPolicy {
     private int failures;
     private long warnedNanos = System.nanoTime() - WARNING_NANOS;
 
-    /** A chunk is done. */
+    /** Resets the count of consecutive failures after a successful chunk. */
     public void succeeded() {
         failures = 0;
     }
 
     /**
-     * Waits before the next try.
+     * Handles a failed chunk by sleeping until the next retry is due.
      *
-     * @param warning is run before, but not each time if others are at work on the same rows
-     * @throws SQLException the failure, if another try would not help
+     * @param warning prints a warning before the pause; run at most every 30 seconds for lock conflicts
+     * @throws SQLException the cause of the failure, if the failure is final or the retries are used up
      */
     public void failed(SqlFailure failure, Runnable warning) throws SQLException, InterruptedException {
         boolean isBusy = failure.kind() == SqlFailure.Kind.BUSY;

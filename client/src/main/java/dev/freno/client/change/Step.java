@@ -6,31 +6,34 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The result of one call of {@link ChangeJob#next}.
+ * The result of one step of a bulk job, as returned by {@link ChangeJob#next}.
  *
  * <p>Immutable.
  */
 public sealed interface Step {
-    /** What the same command does after this run has been stopped. */
+    /** What happens if the user stops the job and then runs the same command again. */
     enum AfterStop {
-        /** It resumes at the checkpoint. */
+        /** The restarted job resumes from its checkpoint. */
         RESUMES,
-        /** There is no checkpoint. It starts at the first row, and changes no row a second time. */
+        /** The job has no checkpoint. A restart begins at the first row, but changes no row a second time. */
         REPEATS_SAFELY,
-        /** There is no checkpoint. It evaluates the condition again, and can match other rows, or the same rows twice. */
+        /**
+         * The job has no checkpoint. A restart evaluates the condition again, and may match different rows, or change
+         * the same rows twice.
+         */
         STARTS_OVER
     }
 
     /**
-     * The job is planned, and can start or resume.
+     * The result of the first step: the job is planned, and is ready to start or resume.
      *
-     * @param place the key up to which earlier runs have done all rows, for people; empty if there is none
-     * @param since when the last run wrote its checkpoint; empty if there is nothing to resume
-     * @param seen how many rows earlier runs have seen
-     * @param changed how many rows the first statement has changed in earlier runs
-     * @param isListed whether the job has a key list
+     * @param place the key up to which earlier runs have processed all rows, for messages; empty if there is none
+     * @param since when the previous run last wrote its checkpoint; empty if there is nothing to resume
+     * @param seen the number of rows that earlier runs have examined
+     * @param changed the number of rows that the job's first statement has changed in earlier runs
+     * @param isListed whether the job works from a list of keys that is collected before the first chunk
      * @param isDone whether an earlier run has finished the job
-     * @param tables the counts of earlier runs, with an entry for each table that the job changes
+     * @param tables the row counts of earlier runs, with an entry for each table that the job changes
      */
     record Ready(
             String place,
@@ -44,28 +47,30 @@ public sealed interface Step {
             implements Step {}
 
     /**
-     * All rows that match have been found, so they need not be counted.
+     * The job has found the keys of all matching rows, so no separate {@code COUNT} query is needed.
      *
-     * @param rows how many of them this run has to do
-     * @param reason why the job needs a key list, for people; empty if an index has found the rows
+     * @param rows the number of matching rows that this run has to process
+     * @param reason why the job needs a key list, for messages; empty if an index has found the rows
      */
     record Noted(long rows, String reason) implements Step {}
 
-    /** A part of a key list has been written to {@code freno_jobs}, or a row has been removed from that table. */
+    /**
+     * The step has written a part of the job's key list to {@code freno_jobs}, or removed an obsolete row from there.
+     */
     record Housekeeping() implements Step {}
 
     /**
-     * A chunk is done, or the job has found where it starts. The counts include those of earlier runs.
+     * The job's progress after a chunk, or after finding its start position. All counts include earlier runs.
      *
-     * @param chunks how many chunks are done
-     * @param seen how many rows were in those chunks
-     * @param about how many rows there are to look at, as an estimate; 0 if that is not known
-     * @param changed how many rows the first statement has changed
-     * @param place the key up to which all rows are done, for people
-     * @param time how long this step took
+     * @param chunks the number of completed chunks
+     * @param seen the number of rows in those chunks
+     * @param about the estimated total number of rows to examine; 0 if unknown
+     * @param changed the number of rows that the job's first statement has changed
+     * @param place the key up to which all rows are processed, for messages
+     * @param time the duration of this step
      * @param isLast whether the job is finished
-     * @param tables how many rows were changed in each table
-     * @param kept how many rows were left alone although they may match; see {@link ChangeJob#keptRowsStatement}
+     * @param tables the number of changed rows in each table
+     * @param kept the number of rows that were skipped although they may match; see {@link ChangeJob#keptRowsStatement}
      */
     record Done(
             long chunks,
@@ -79,6 +84,8 @@ public sealed interface Step {
             long kept)
             implements Step {}
 
-    /** The step was rolled back. Unless the failure is final, the next step tries again on a new connection. */
+    /**
+     * The step failed with a database error. Unless the failure is final, the next step retries on a new connection.
+     */
     record Failed(SqlFailure failure) implements Step {}
 }

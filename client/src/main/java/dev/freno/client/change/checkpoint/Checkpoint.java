@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the next run of a job needs in order to resume it.
+ * The saved state from which the next run of a job resumes.
  *
  * <p>Immutable.
  *
- * @param run a random text that is new whenever the job starts from the beginning
- * @param keyColumns the key that the position refers to; empty if release 1.2 or older wrote the checkpoint
- * @param list null if the job has no key list
- * @param canStartOver whether the job could start again at the first row, so that an old checkpoint can be removed
+ * @param run a random id, which is generated anew whenever the job starts from the beginning
+ * @param keyColumns the key columns that the position refers to; empty if release 1.2 or older wrote the checkpoint
+ * @param list the job's key list; null if the job has none
+ * @param canStartOver whether the job could safely restart at the first row, so that an old checkpoint can be removed
  * @param reportedMicros when the state became {@code REPORTED}, by the server's clock; otherwise 0
  */
 public record Checkpoint(
@@ -25,21 +25,21 @@ public record Checkpoint(
         boolean canStartOver,
         long reportedMicros) {
 
-    /** The states of a job, in the order in which it goes through them. */
+    /** The states of a job's checkpoint, in the order in which they occur. */
     public enum State {
-        /** The key list is being written, and no row is changed yet. Another run can replace the checkpoint. */
+        /** The job is still writing its key list, and has changed no row. Another run may replace the checkpoint. */
         LISTING,
-        /** Chunks are being changed. */
+        /** The job has started to change chunks, and is not finished. */
         RUNNING,
-        /** No run has touched the job for a week, so its key list has been removed. */
+        /** The job was stopped and not resumed for a week, so its key list has been removed. */
         EXPIRED,
-        /** The last chunk is done, but no user has seen that: the next run reports it, and changes nothing. */
+        /** The job is finished, but its result has not been printed yet. The next run only prints the result. */
         FINISHED,
-        /** The end was reported. A command that is typed afterwards starts a new job. */
+        /** The job's result was printed to the user. Running the command again starts a new job. */
         REPORTED
     }
 
-    /** After a step. The state follows from the position and the list. */
+    /** Returns the checkpoint after a step of the job, deriving the new state from the position and the key list. */
     public Checkpoint with(Position otherPosition, @Nullable KeyList otherList, TableSample otherSample) {
         State next = State.RUNNING;
         if (otherPosition.finished()) {
@@ -50,7 +50,7 @@ public record Checkpoint(
         return new Checkpoint(next, run, keyColumns, otherPosition, otherList, otherSample, canStartOver, 0);
     }
 
-    /** The same with other counts for each table. */
+    /** Returns a copy of this checkpoint with different per-table row counts. */
     public Checkpoint withTables(List<TableCount> tables) {
         Position counted = new Position(
                 position.at(),

@@ -19,23 +19,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts between a {@link Checkpoint} and its row in {@code freno_jobs}.
  *
- * <p>The table keeps the columns that release 1.1 gave it, because accounts that may use it often may not alter it, and
- * because a new column would stop logical replication. What has no column of its own is in {@code ends_at} as named
- * values, such as {@code state=RUNNING&run=k3x&end=400000}.
+ * <p>The table still has the columns of release 1.1, because accounts that use the table often lack the {@code ALTER}
+ * privilege, and because a new column would stop logical replication. Newer fields are stored in the column
+ * {@code ends_at} as named values, such as {@code state=RUNNING&run=k3x&end=400000}.
  */
 final class CheckpointFormat {
-    /** Begins {@code work}. Older releases then see other work under the job's name, and refuse to touch it. */
+    /**
+     * The format marker at the start of the column {@code work}, which holds the job's SQL. To older releases, the
+     * checkpoint then seems to belong to different SQL, so they refuse to resume it.
+     */
     static final String VERSION = "-- format 2\n";
 
     private static final String FIRST_VALUE = "state=";
 
-    /** Releases 1.1 and 1.2 wrote this and the time into {@code done_to} when they had reported the end. */
+    /** In {@code done_to}, releases 1.1 and 1.2 marked a reported job with this prefix, followed by the time. */
     private static final String OLD_REPORTED = "!";
 
-    /** Release 1.2 wrote this and the number of parts as the end of a job with a key list. */
+    /**
+     * In {@code ends_at}, release 1.2 marked a job with a key list by this prefix and the number of the list's parts.
+     */
     private static final String OLD_LIST = "=";
 
-    /** The columns of a job's row. */
+    /** The column values of a checkpoint's row in {@code freno_jobs}. */
     record Row(
             String name,
             @Nullable String doneTo,
@@ -129,7 +134,10 @@ final class CheckpointFormat {
                 number(values, "reported"));
     }
 
-    /** In 1.1, {@code ends_at} is the last key. In 1.2, the run and the table's identity follow, after blanks. */
+    /**
+     * Decodes a checkpoint of release 1.1, where {@code ends_at} is the last key, or of release 1.2, where the run id
+     * and the table's identity follow the key, separated by spaces.
+     */
     private static Checkpoint decodeOld(Row row) {
         String[] parts = row.endsAt().split(" ", -1);
         String doneTo = row.doneTo();

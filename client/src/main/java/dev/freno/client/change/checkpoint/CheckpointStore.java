@@ -5,33 +5,36 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one job keeps its checkpoint and its key list. All methods work within the caller's transaction.
+ * Stores the checkpoint and the key list of one job. All methods work within the caller's transaction.
  *
- * <p>Confined to a thread.
+ * <p>Not thread-safe.
  */
 public interface CheckpointStore {
     /**
-     * A checkpoint as it was read.
+     * A checkpoint that was read from the store, with its timestamps.
      *
-     * @param since when it was last written, for people
+     * @param since when the checkpoint was last written, formatted for messages
      * @param nowMicros the server's clock at the time of reading
      */
     record Saved(Checkpoint checkpoint, String since, long nowMicros) {}
 
-    /** Whether a checkpoint outlives the process. */
+    /** Returns whether saved checkpoints survive the end of this process. */
     boolean isDurable();
 
-    /** Returns null if the job has no checkpoint. Must be called after a transaction with {@link #save} has failed. */
+    /**
+     * Reads the job's checkpoint, or returns null if there is none. If a transaction that called {@link #save} has
+     * failed, the checkpoint must be read again before the next save.
+     */
     @Nullable Saved read(Connection connection) throws SQLException;
 
     /**
-     * Replaces the checkpoint that this store has last read or saved.
+     * Saves a checkpoint in place of the checkpoint that this store last read or saved (optimistic locking).
      *
-     * @throws java.sql.SQLTransientException if another run has changed the checkpoint meanwhile
+     * @throws java.sql.SQLTransientException if another run of the job has changed the checkpoint meanwhile
      */
     void save(Connection connection, Checkpoint checkpoint) throws SQLException;
 
-    /** Stores a part of a key list: encoded keys, each followed by a line feed. */
+    /** Stores one part of the job's key list. A part consists of encoded keys, each followed by a line feed. */
     void writePart(Connection connection, String list, int part, String keys) throws SQLException;
 
     String readPart(Connection connection, String list, int part) throws SQLException;

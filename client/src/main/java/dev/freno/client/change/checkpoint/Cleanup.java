@@ -17,21 +17,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Removes from {@code freno_jobs} what no job needs any more: the key lists of jobs that are finished or were abandoned
- * a week ago, and old checkpoints. Each row is a transaction of its own, so that the caller can throttle the removal.
+ * Removes obsolete rows from {@code freno_jobs}: old checkpoints, and the key lists of jobs that are finished or were
+ * abandoned a week ago. Each row is removed in a separate transaction, so that the caller can throttle the removal.
  *
- * <p>Confined to a thread.
+ * <p>Not thread-safe.
  */
 public final class Cleanup {
     private static final String IS_PART = "name LIKE '% keys _______'";
     private static final String IS_OLD = "updated_at < CURRENT_TIMESTAMP - INTERVAL '7' DAY";
 
-    /** Rows beyond these limits are left for the next job. */
+    /** One cleanup removes at most this many key list parts and checkpoints. The next job removes the rest. */
     private static final int MOST_PARTS = 20_000;
 
     private static final int MOST_CHECKPOINTS = 100;
 
-    /** A statement that removes a part of a key list, or removes or expires a checkpoint. */
+    /** An SQL statement that removes a part of a key list, removes a checkpoint, or marks a checkpoint as expired. */
     private record Removal(String sql, List<Object> values, boolean isOfPart) {}
 
     private final Transactions transactions;
@@ -44,9 +44,9 @@ public final class Cleanup {
     }
 
     /**
-     * Finds the rows to remove.
+     * Finds the obsolete rows in {@code freno_jobs}.
      *
-     * @param ownName the job that is running, whose checkpoint stays however old it is
+     * @param ownName the name of the running job, whose checkpoint is kept however old it is
      */
     public static Cleanup find(Transactions transactions, String ownName) throws SQLException {
         boolean mayDelete = transactions.read(
@@ -54,7 +54,8 @@ public final class Cleanup {
                 connection -> Sql.isAllowed(connection, "EXPLAIN DELETE FROM freno_jobs WHERE name = ''"));
         Cleanup cleanup = new Cleanup(transactions, mayDelete);
         return transactions.read(Sessions.Purpose.CHANGE, connection -> {
-            // A job writes its checkpoint before its list. Parts are read first, so none is mistaken for an orphan.
+            // A job writes its checkpoint before its key list. So read the key lists first: otherwise the list of a job
+            // that is just starting could seem to have no checkpoint, and be removed.
             List<String> parts = Sql.column(
                     connection,
                     "SELECT name FROM freno_jobs WHERE " + IS_PART + (mayDelete ? "" : " AND NOT finished") + " LIMIT "
@@ -69,9 +70,10 @@ public final class Cleanup {
         });
     }
 
-    /** Returns the names of the key lists that are still needed. */
+    /** Schedules old checkpoints for removal, and returns the names of the key lists that are still in use. */
     private Set<String> examineCheckpoints(Connection connection, String ownName) throws SQLException {
-        // Jobs of a Java program are never reported, and stay: their name means "done once and for all".
+        // Finished jobs of the Java API (ChunkedJob) never reach the state REPORTED. Their checkpoints are kept
+        // forever, because such a job must run only once under its name.
         String select = "SELECT " + TableStore.COLUMNS + ", " + IS_OLD + " AS is_old FROM freno_jobs WHERE NOT ("
                 + IS_PART + ") AND (NOT finished OR ends_at LIKE '%&list=%' OR (" + IS_OLD
                 + " AND (ends_at LIKE 'state=REPORTED%' OR done_to LIKE '!%'))) LIMIT " + Integer.MAX_VALUE;
@@ -81,7 +83,7 @@ public final class Cleanup {
             while (result.next()) {
                 Row row = TableStore.row(result);
                 if (row.endsAt().isEmpty()) {
-                    continue; // not a checkpoint
+                    continue; // a row with a script's variables, not a checkpoint
                 }
                 Checkpoint checkpoint = CheckpointFormat.decode(row);
                 KeyList list = checkpoint.list();
@@ -89,7 +91,8 @@ public final class Cleanup {
                 boolean isUnfinished = checkpoint.state() == State.LISTING || checkpoint.state() == State.RUNNING;
                 boolean isAbandoned = isOld && removals.size() < MOST_CHECKPOINTS && addCheckpoint(row, checkpoint);
                 if (list != null && !isAbandoned) {
-                    // Each run of the job reads the kept keys for its last message, even after another has reported.
+                    // Keep the list of skipped rows even after the job's end, because every concurrent run of the job
+                    // reads that list for its final message.
                     listsInUse.add(list.keptName());
                     if (isUnfinished) {
                         listsInUse.add(list.name());
@@ -100,7 +103,7 @@ public final class Cleanup {
         return listsInUse;
     }
 
-    /** Returns whether the checkpoint is to be removed, or to expire. */
+    /** Schedules an old checkpoint to be removed or marked as expired. Returns false if it must stay unchanged. */
     private boolean addCheckpoint(Row row, Checkpoint checkpoint) {
         String unchanged = " WHERE name = ? AND ends_at = ? AND chunks = ?";
         boolean isNeeded = checkpoint.state() == State.FINISHED
@@ -121,7 +124,10 @@ public final class Cleanup {
         return false;
     }
 
-    /** An account without the right {@code DELETE} empties the row instead. */
+    /**
+     * Schedules a part of a key list for removal. An account without the {@code DELETE} privilege empties the row
+     * instead.
+     */
     private void addPart(String name) {
         String sql = mayDelete
                 ? "DELETE FROM freno_jobs WHERE name = ?"
@@ -133,7 +139,7 @@ public final class Cleanup {
         return removals.isEmpty();
     }
 
-    /** Removes one row, in a transaction of its own. */
+    /** Removes the next obsolete row from {@code freno_jobs}, in a separate transaction. */
     public void next() throws SQLException {
         Removal removal = removals.element();
         int rows;
@@ -144,13 +150,13 @@ public final class Cleanup {
                             connection, removal.sql(), removal.values().toArray()));
         } catch (SQLException failed) {
             if (SqlFailure.of(failed).kind() == SqlFailure.Kind.BUSY) {
-                removals.clear(); // another job is using or removing the same rows
+                removals.clear(); // Stop the cleanup, because another job is using or removing the same rows.
             }
             throw failed;
         }
         removals.remove();
         if (rows == 0 && !removal.isOfPart()) {
-            removals.clear(); // an abandoned job has just been resumed, and needs its list
+            removals.clear(); // Stop the cleanup: an abandoned job has just been resumed, and needs its key list.
         }
     }
 }

@@ -10,11 +10,11 @@ import java.sql.SQLNonTransientException;
 import java.util.List;
 
 /**
- * Creates the table {@code freno_jobs}, which is a guest in the user's schema: it must break neither backups, nor
- * logical replication, nor the jobs of other roles.
+ * Creates the checkpoint table {@code freno_jobs}. The table lives in the user's schema, so it must not break backups,
+ * logical replication, or the jobs of other roles.
  */
 public final class JobsTable {
-    /** The notice for the user after {@link #prepare} has created the table. */
+    /** The message for the user after the table {@code freno_jobs} has been created. */
     public static final String CREATED = "Created the table freno_jobs, in which jobs keep their checkpoints.";
 
     private static final String NAME = "freno_jobs";
@@ -34,15 +34,19 @@ public final class JobsTable {
               updated_at {instant} NOT NULL DEFAULT CURRENT_TIMESTAMP
             )""";
 
-    /** The server checks the rights for these, and writes nothing. */
+    /**
+     * {@code EXPLAIN} statements that test the account's write privileges on {@code freno_jobs} without writing
+     * anything.
+     */
     private static final List<String> USES = List.of(
             "EXPLAIN UPDATE freno_jobs SET about = about WHERE name = ''",
             "EXPLAIN INSERT INTO freno_jobs (name, work, ends_at, about, chunks, seen, changed, finished)"
                     + " VALUES ('', '', '', 0, 0, 0, 0, FALSE)");
 
     /**
-     * The grants that are missing, if this role may give them. The owner of the database and roles that may write to a
-     * table of the job's schema get all rights. Roles that may only read such a table get {@code SELECT}, for backups.
+     * Generates the missing {@code GRANT} statements for {@code freno_jobs} on PostgreSQL, if the current role owns
+     * that table. The database owner, and roles that may write to a table in the job's schema, get read and write
+     * privileges. Roles that may only read such a table get {@code SELECT}, so that their backups keep working.
      */
     private static final String MISSING_GRANTS = """
             WITH jobs AS (SELECT oid FROM pg_class WHERE oid = to_regclass('freno_jobs') AND pg_has_role(relowner, 'USAGE')),
@@ -65,21 +69,23 @@ public final class JobsTable {
     private JobsTable() {}
 
     /**
-     * Makes sure that the table exists, and that the account can use it. Works within the caller's transaction.
+     * Creates {@code freno_jobs} if it is missing, and verifies that the account can write to it. Works within the
+     * caller's transaction.
      *
      * @param jobTable the table that the job changes
-     * @return whether the table had to be created
-     * @throws SQLException whose first line says why the job can have no checkpoint, and whose further lines are the
-     *     statements with which an administrator can change that
+     * @return whether {@code freno_jobs} had to be created
+     * @throws SQLException if the job cannot save a checkpoint. The first line of the message gives the reason, and
+     *     further lines give the statements with which an administrator can fix the problem
      */
     public static boolean prepare(Connection connection, Dialect dialect, String jobTable) throws SQLException {
         return prepare(connection, dialect, jobTable, false);
     }
 
     /**
-     * Finds out whether {@link #prepare} would succeed, and leaves nothing behind. Needs auto-commit mode.
+     * Tests whether the account could create and use {@code freno_jobs}, without creating the table. The connection
+     * must be in auto-commit mode.
      *
-     * @return the message with which it would fail; empty if it would not
+     * @return the message with which {@link #prepare} would fail; empty if there is no problem
      */
     public static String obstacle(Connection connection, Dialect dialect, String jobTable) throws SQLException {
         connection.setAutoCommit(false);
@@ -111,7 +117,7 @@ public final class JobsTable {
         }
         try {
             if (!exists && isTrial && !(dialect instanceof PostgreSqlDialect)) {
-                // MySQL cannot roll CREATE TABLE back, but checks the right when it prepares the statement.
+                // MySQL cannot roll back CREATE TABLE, but PREPARE checks the privilege without creating the table.
                 Sql.execute(connection, "PREPARE freno_trial FROM '" + create + "'");
                 return true;
             }

@@ -4,16 +4,17 @@ import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the keys that a job has listed before its first chunk. The keys themselves are stored in parts.
+ * Describes a job's key list: the keys of all matching rows, collected before the first chunk. The keys themselves are
+ * stored in parts, one part per row of {@code freno_jobs}.
  *
  * <p>Immutable.
  *
- * @param name with which the names of the parts begin
- * @param parts how many parts the list has
- * @param writtenParts how many of them are stored; the job starts when all are
- * @param keptParts how many parts the list {@link #keptName} has
- * @param checksum what the checksum of the tables that the condition reads must be if nobody but the job has written to
- *     them; null if there is no such evidence, or if somebody has
+ * @param name the common prefix of the names of the parts
+ * @param parts the total number of parts
+ * @param writtenParts the number of parts stored so far; the first chunk runs when all parts are stored
+ * @param keptParts the number of parts in the list of skipped rows, see {@link #keptName}
+ * @param checksum the expected checksum of the tables that the condition reads, if only the job has written to them;
+ *     null if the job keeps no checksum, or if another session has written to those tables
  */
 public record KeyList(
         String name,
@@ -22,7 +23,7 @@ public record KeyList(
         int keptParts,
         @Nullable BigInteger checksum) {
 
-    /** The name of a second list, with the keys of listed rows that the job has left alone. */
+    /** Returns the name of a second key list, which holds the keys of the rows that the job has skipped. */
     public String keptName() {
         return name + " kept";
     }
@@ -35,7 +36,9 @@ public record KeyList(
         return new KeyList(name, parts, writtenParts + 1, keptParts, checksum);
     }
 
-    /** After a chunk. */
+    /**
+     * Returns the key list after a chunk, with the new checksum, and one more part of skipped keys if there are any.
+     */
     public KeyList with(@Nullable BigInteger otherChecksum, boolean hasKeptRows) {
         return new KeyList(name, parts, writtenParts, keptParts + (hasKeptRows ? 1 : 0), otherChecksum);
     }

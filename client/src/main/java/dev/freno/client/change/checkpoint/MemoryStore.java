@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The store of a job that has no name, or whose account cannot use {@code freno_jobs}. It keeps only key lists. */
+/**
+ * The checkpoint store for a job that has no name, or whose account cannot use {@code freno_jobs}. Holds the job's key
+ * list in memory, and discards checkpoints.
+ */
 public final class MemoryStore implements CheckpointStore {
     private final Map<String, String> parts = new HashMap<>();
 

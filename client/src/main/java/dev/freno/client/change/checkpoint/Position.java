@@ -5,19 +5,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a job is, with the counts of all its runs. Only the job's chunker interprets {@code at} and {@code end}.
+ * A job's position in its table, and the row counts of all its runs. The format of {@code at} and {@code end} depends
+ * on the job's chunker; usually both are encoded keys.
  *
  * <p>Immutable.
  *
- * @param at the last place that is done; null at the beginning
- * @param end the last place to do: rows that are added behind it are no part of the job
- * @param about how many rows there are to look at, as far as that is known
- * @param chunks how many chunks are done
- * @param seen how many rows were in those chunks
- * @param changed how many rows the first statement has changed
- * @param tables how many rows were changed in each table
- * @param kept how many rows were left alone although they may match
- * @param finished whether the last chunk is done
+ * @param at the point up to which the rows are processed; null at the beginning
+ * @param end the point at which the job ends; rows that are inserted beyond that point are not processed
+ * @param about the estimated total number of rows to examine
+ * @param chunks the number of completed chunks
+ * @param seen the number of rows in those chunks
+ * @param changed the number of rows that the job's first statement has changed
+ * @param tables the number of changed rows in each table
+ * @param kept the number of rows that were skipped although they may match
+ * @param finished whether the last chunk is completed
  */
 public record Position(
         @Nullable String at,
@@ -30,22 +31,22 @@ public record Position(
         long kept,
         boolean finished) {
 
-    /** Where a new job starts. */
+    /** Returns the start position of a new job, before the first row. */
     public static Position before(String end, long about) {
         return new Position(null, end, about, 0, 0, 0, List.of(), 0, false);
     }
 
-    /** That of a job which has nothing to do. */
+    /** Returns the finished position of a job that has no rows to process. */
     public static Position nothing() {
         return before("", 0).finish();
     }
 
-    /** The same counts with another range that is left to do. */
+    /** Returns a position with the same row counts, but a different remaining range of keys. */
     public Position between(@Nullable String otherAt, String otherEnd) {
         return new Position(otherAt, otherEnd, about, chunks, seen, changed, tables, kept, finished);
     }
 
-    /** After a chunk in which the chunker has seen so many rows. */
+    /** Returns the position after a chunk that ends at the key {@code last} and contains the given number of rows. */
     public Position after(@Nullable String last, long rows) {
         return new Position(last, end, about, chunks, seen + rows, changed, tables, kept, finished);
     }
@@ -54,7 +55,7 @@ public record Position(
         return new Position(at, end, about, chunks, seen, changed, tables, kept, true);
     }
 
-    /** With the counts of one more transaction. */
+    /** Returns this position with the row counts of one more chunk added. */
     public Position counting(long firstStatement, List<TableCount> more, long moreKept) {
         List<TableCount> sums = TableCount.sum(tables, more);
         return new Position(

@@ -11,14 +11,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the values of the MySQL user variables that a script sets before a job, so that a resumed script does not
- * compute {@code SET @cutoff = NOW()} again. They are one row of {@code freno_jobs}, with one line for each value in
- * {@code done_to}. Its {@code ends_at} is empty, since it is no checkpoint.
+ * Saves the values of the MySQL user variables that a script sets before a job, so that a resumed script does not
+ * evaluate {@code SET @cutoff = NOW()} again. The values are stored in one row of {@code freno_jobs}, one value per
+ * line of the column {@code done_to}. An empty {@code ends_at} distinguishes that row from a checkpoint.
  *
  * <p>Connections must be in auto-commit mode.
  */
 public final class SavedVariables {
-    /** What a {@code TEXT} column holds. */
+    /** The capacity of a MySQL {@code TEXT} column. */
     private static final int MOST_CHARACTERS = 65_535;
 
     private SavedVariables() {}
@@ -27,7 +27,7 @@ public final class SavedVariables {
         return String.format(Locale.ROOT, "%.100s %08x variables", job, job.hashCode());
     }
 
-    /** Returns null if no values are saved for this job, or if the account cannot read {@code freno_jobs}. */
+    /** Reads the saved variable values of a job; null if there are none, or if {@code freno_jobs} is not readable. */
     public static @Nullable List<String> read(Connection connection, String job) throws SQLException {
         try {
             String values = Sql.text(connection, "SELECT done_to FROM freno_jobs WHERE name = ?", rowName(job));
@@ -39,10 +39,11 @@ public final class SavedVariables {
     }
 
     /**
-     * Saves values, unless a concurrent run of the same script has done so. Returns the values that are saved. If the
-     * account can have no checkpoint, which the job reports, it returns the given ones.
+     * Saves the values of a job's variables, unless a concurrent run of the same script has already saved its values,
+     * and returns the stored values. If the account cannot use {@code freno_jobs}, returns the given values; the job
+     * reports that problem later.
      *
-     * @param values without line breaks
+     * @param values the values, which must not contain line breaks
      */
     public static List<String> writeIfAbsent(
             Connection connection, String job, List<String> values, Consumer<String> notices) throws SQLException {
@@ -71,7 +72,9 @@ public final class SavedVariables {
         return saved == null ? values : saved;
     }
 
-    /** An account without the right {@code DELETE} empties the row instead. */
+    /**
+     * Deletes the saved variables of a job. An account without the {@code DELETE} privilege empties the row instead.
+     */
     public static void remove(Connection connection, String job) throws SQLException {
         if (read(connection, job) == null) {
             return;

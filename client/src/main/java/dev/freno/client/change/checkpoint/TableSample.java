@@ -3,21 +3,21 @@ package dev.freno.client.change.checkpoint;
 import java.util.List;
 
 /**
- * Evidence by which a resumed job recognises its table: a few rows that the job has changed.
+ * A few rows that a job has changed, saved so that a resumed job can detect that its table was reloaded.
  *
  * <p>Immutable.
  *
- * @param identity what the catalog reported of the table's storage when the job began; empty if that is not known
+ * @param identity the table's OID and relfilenode when the job began (PostgreSQL); empty if unknown
  */
 public record TableSample(String identity, List<Row> rows) {
     public static final TableSample NONE = new TableSample("", List.of());
 
     /**
-     * A row that the job has changed.
+     * One sampled row that the job has changed.
      *
-     * @param key encoded
+     * @param key the row's encoded key
      * @param before a hash of the columns that the job assigns, before the change
-     * @param after the same hash after the change
+     * @param after the hash of the same columns after the change
      */
     public record Row(String key, String before, String after) {}
 }

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a job's checkpoint as a row of {@code freno_jobs}, and each part of its key list as a further row.
+ * Stores a job's checkpoint as a row of {@code freno_jobs}, and each part of the job's key list as a further row.
  *
- * <p>The row stays when the job is finished. Otherwise "finished" and "never started" would look the same, and a second
- * run that was started meanwhile would change all rows again.
+ * <p>The checkpoint remains after the job has finished. Otherwise a finished job would look like a job that never
+ * started, and a concurrent second run would change all rows again.
  */
 public final class TableStore implements CheckpointStore {
     static final String COLUMNS = "name, done_to, ends_at, about, chunks, seen, changed, finished";
@@ -36,22 +36,22 @@ public final class TableStore implements CheckpointStore {
     private final String name;
     private final String work;
 
-    /** The row as this run has last read or written it; null if there is none. */
+    /** The checkpoint's row as this run last read or wrote it; null if the job has no checkpoint. */
     private @Nullable Row stored;
 
-    /** The run of {@link #stored}; null if an older release wrote the row. */
+    /** The run id in the stored checkpoint; null if an older release wrote the checkpoint. */
     private @Nullable String storedRun;
 
     /**
-     * PostgreSQL's {@code ctid} of the row. A search by name would read each old version of the row for as long as some
-     * other transaction might need it.
+     * The {@code ctid} of the checkpoint's row on PostgreSQL. Each chunk updates that row, so during a long transaction
+     * of another session, a lookup by name would have to read all dead versions of the row.
      */
     private @Nullable String address;
 
     /**
-     * Reads nothing yet.
+     * Creates the checkpoint store for one job, without accessing the database.
      *
-     * @param work the job's statements, so that no other job resumes under the same name
+     * @param work the job's SQL statements, which are saved so that a different job cannot resume under the same name
      */
     public TableStore(Dialect dialect, String name, String work) {
         this.dialect = dialect;
@@ -93,7 +93,7 @@ public final class TableStore implements CheckpointStore {
         }
     }
 
-    /** Reads a result that has the {@link #COLUMNS}. */
+    /** Reads a checkpoint's row from a result set that contains the columns in {@link #COLUMNS}. */
     static Row row(ResultSet result) throws SQLException {
         return new Row(
                 result.getString("name"),
@@ -129,7 +129,9 @@ public final class TableStore implements CheckpointStore {
 
     private void update(Connection connection, Row before, Row row, boolean isNewRun) throws SQLException {
         if (row.equals(before)) {
-            return; // MySQL can report 0 changed rows for this, as if another run had been faster
+            // Skip an UPDATE that changes nothing. MySQL can report 0 affected rows for such an UPDATE, which would
+            // look like a conflict with another run.
+            return;
         }
         String sql = "UPDATE freno_jobs SET done_to = ?, ends_at = ?, about = ?, chunks = ?, seen = ?, changed = ?,"
                 + " finished = ?, updated_at = CURRENT_TIMESTAMP"
@@ -186,7 +188,8 @@ public final class TableStore implements CheckpointStore {
     }
 
     /**
-     * Continues a checkpoint that release 1.2 or older has written under the job's name without the tenant.
+     * Adopts a checkpoint that release 1.2 or older saved under the job's plain name, before checkpoint names included
+     * the tenant.
      *
      * @return whether there was such a checkpoint
      */
@@ -219,7 +222,8 @@ public final class TableStore implements CheckpointStore {
         try (PreparedStatement statement = Sql.prepare(connection, select, partName(list, part));
                 ResultSet result = statement.executeQuery()) {
             if (!result.next()) {
-                // Another run may have finished the job. The next try then finds that in the checkpoint.
+                // A concurrent run may have finished the job and removed the key list. The retry then reads the
+                // finished checkpoint.
                 throw new SQLTransientException("the key list of this job is gone from freno_jobs."
                         + " Look at the table before you run it again");
             }
@@ -227,7 +231,7 @@ public final class TableStore implements CheckpointStore {
             if (old == null) {
                 return result.getString("work");
             }
-            // Release 1.2 wrote a line for each key, with a blank and the version of the row behind the key.
+            // In the key lists of release 1.2, each line has a key, a space, and the row's version.
             return old.lines().map(line -> line.split(" ", 2)[0] + "\n").collect(Collectors.joining());
         }
     }

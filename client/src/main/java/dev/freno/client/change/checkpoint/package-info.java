@@ -1,8 +1,9 @@
 /**
- * Stores how far a job is, in the table {@code freno_jobs} of the database that the job changes.
+ * Saves the progress of each job as a checkpoint in the table {@code freno_jobs}, in the database that the job changes.
  *
- * <p>Each chunk updates the checkpoint in its own transaction, and only if the checkpoint is still what the run has
- * read. So the checkpoint is never ahead of the data or behind it, and of two runs only one commits each chunk.
+ * <p>The checkpoint is updated in the same transaction as the chunk, and only if no other run has changed the
+ * checkpoint meanwhile. So the checkpoint always agrees with the data, and if two runs of a job overlap, only one run
+ * commits each chunk.
  */
 @NullMarked
 package dev.freno.client.change.checkpoint;

@@ -2,21 +2,21 @@ package dev.freno.client.change.chunk;
 
 import java.time.Duration;
 
-/** Adapts the number of rows in a chunk so that a chunk takes about the intended time. Confined to a thread. */
+/** Adapts the number of rows per chunk so that each chunk takes about the target duration. Not thread-safe. */
 public final class ChunkSize {
     private static final int FIRST_ROWS = 100;
     private static final int MOST_ROWS = 100_000;
     private static final double FASTEST_GROWTH = 2;
     private static final double GUESSED_NANOS_PER_CHANGE = 40_000;
 
-    /** How many keys of an index are held in memory. */
+    /** The number of keys that are read from an index with one page, and held in memory. */
     private static final int PAGE_ROWS = 50_000;
 
     private static final int FIXED_CHUNKS_PER_PAGE = 3;
 
     /**
-     * Rows that do not match are quick, so chunks grow. If all rows of the next chunk do match, it must not take longer
-     * than so many times the intended time.
+     * Limits the chunk size so that a chunk in which every row matches takes at most this multiple of the target
+     * duration. Without the limit, chunks would grow too large in a part of the table where few rows match.
      */
     private static final int LONGEST = 4;
 
@@ -25,13 +25,16 @@ public final class ChunkSize {
     private int rows = FIRST_ROWS;
     private double nanosPerChange = GUESSED_NANOS_PER_CHANGE;
 
-    /** What each chunk takes however small it is, such as a sum over another table. Chunks of one row reveal it. */
+    /**
+     * The overhead of a chunk that does not depend on its size, such as a subquery that sums another table. Measured on
+     * chunks of one row.
+     */
     private long fixedNanos;
 
     /**
-     * Starts with a small chunk.
+     * Creates the chunk size of a new run, which starts with small chunks.
      *
-     * @param fixedRows the size of all chunks, for repeatable tests; 0 to adapt it
+     * @param fixedRows a fixed size for all chunks, for repeatable tests; 0 to adapt the size
      */
     public ChunkSize(Duration aim, int fixedRows) {
         this.aim = aim;
@@ -42,12 +45,12 @@ public final class ChunkSize {
         return fixedRows > 0 ? fixedRows : rows;
     }
 
-    /** How many keys an {@link IndexChunker} reads at a time. */
+    /** Returns the number of keys that an {@link IndexChunker} reads per page. */
     public int pageRows() {
         return fixedRows > 0 ? FIXED_CHUNKS_PER_PAGE * fixedRows : PAGE_ROWS;
     }
 
-    /** Records that a chunk of the current size took so long, and changed so many rows. */
+    /** Adapts the chunk size to the duration of the last chunk and the number of rows that the chunk changed. */
     public void took(Duration time, int changed) {
         fixedNanos = Math.max(0, rows == 1 ? time.toNanos() : Math.min(fixedNanos, time.toNanos()));
         double nanos = (double) Math.max(1, time.toNanos() - fixedNanos);
@@ -60,7 +63,7 @@ public final class ChunkSize {
         rows = (int) Math.max(1, Math.min(most, rows * Math.min(FASTEST_GROWTH, aim.toNanos() / nanos)));
     }
 
-    /** Records that a chunk of the current size failed. */
+    /** Halves the chunk size after a chunk has failed. */
     public void failed() {
         rows = Math.max(1, rows / 2);
     }

@@ -10,17 +10,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes those candidates of a chunk that match the job's condition, within the caller's transaction.
+ * Changes those rows of a chunk that match the job's condition, within the caller's transaction.
  *
- * <p>Confined to a thread.
+ * <p>Not thread-safe.
  */
 public interface ChunkWriter {
     /**
-     * The work for one transaction.
+     * The candidate rows of one chunk, which are to be changed in one transaction.
      *
-     * @param mostRows how many rows there can be, unless others have added some
-     * @param size how many rows a transaction should change
-     * @param checksum that of the job's key list; null if there is none
+     * @param mostRows the maximum number of rows in the chunk, unless other sessions have inserted rows
+     * @param size the number of rows that one transaction should change
+     * @param checksum the checksum that is stored with the job's key list; null if there is none
      */
     record Request(
             ChunkRows rows,
@@ -29,14 +29,15 @@ public interface ChunkWriter {
             @Nullable BigInteger checksum) {}
 
     /**
-     * What a transaction has changed.
+     * The result of one chunk's transaction.
      *
-     * @param changed how many rows the first statement has changed
-     * @param nanos how long the changes took, without the searches before them
-     * @param kept how many matching rows a trigger or a policy has kept from being deleted
-     * @param doubtful listed rows that were left alone, because freno cannot tell whether they still match
-     * @param checksum the next value of {@link Request#checksum}
-     * @param isComplete false if the same candidates must come again, because they were too many for one transaction
+     * @param changed the number of rows that the job's first statement has changed
+     * @param nanos the duration of the changes, without the preceding searches
+     * @param kept the number of matching rows that a trigger or a row security policy prevented from being deleted
+     * @param doubtful the keys of listed rows that were skipped, because freno cannot verify that the rows still match
+     * @param checksum the value of {@link Request#checksum} for the next chunk
+     * @param isComplete false if the chunk was too large for one transaction, and must be repeated for its remaining
+     *     rows
      */
     record Result(
             long changed,
@@ -52,7 +53,10 @@ public interface ChunkWriter {
         }
     }
 
-    /** Whether the statements of a transaction must see the same rows and the same time ({@code REPEATABLE READ}). */
+    /**
+     * Returns whether all statements of a chunk must see the same snapshot ({@code REPEATABLE READ}) and the same
+     * {@code NOW()}.
+     */
     boolean needsOneSnapshot();
 
     Result write(Connection connection, Request request) throws SQLException;

@@ -6,48 +6,54 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the rows of the next chunk. A chunker only reads, in transactions of its own, and its result is only a set of
- * candidates: the {@link ChunkWriter} tests the condition.
+ * Finds the candidate rows of a job's next chunk. A chunker only reads, in separate transactions. The
+ * {@link ChunkWriter} then tests the job's condition on the candidates, and changes the rows that match.
  *
- * <p>Confined to a thread.
+ * <p>Not thread-safe.
  */
 public interface Chunker {
     /**
-     * The candidates of one chunk.
+     * The candidate rows of one chunk.
      *
-     * @param rows null if there are none, so that only the position moves
-     * @param mostRows how many rows there can be, unless others add some
-     * @param after the position when the chunk is done, without its counts
+     * @param rows the candidates; null if there are none, so that the chunk only advances the job's position
+     * @param mostRows the maximum number of rows in the chunk, unless other sessions insert rows
+     * @param after the job's position after the chunk, without the counts of changed rows
      */
     record Chunk(@Nullable ChunkRows rows, long mostRows, Position after) {}
 
-    /** Where a new job starts. */
+    /** Returns the start position of a new job. */
     Position begin() throws SQLException;
 
-    /** Where this run continues a job that an earlier run has left unfinished. */
+    /** Returns the position from which this run continues a job that an earlier run left unfinished. */
     Position resume(Position earlier) throws SQLException;
 
-    /** The chunk that follows a position, with about so many rows. The same position can come again after a failure. */
+    /**
+     * Returns the chunk that follows a position, with about the given number of rows. After a failed chunk, this method
+     * can be called again with the same position.
+     */
     Chunk next(Position before, int rows) throws SQLException;
 
-    /** Called if the position has moved in a way that this run has not seen, as by the chunks of another run. */
+    /**
+     * Discards any cached position, because the checkpoint has moved unexpectedly, for example through a concurrent run
+     * of the job.
+     */
     default void forgetPosition() {}
 
-    /** How many rows match, if {@link #begin} or {@link #resume} has found all of them; otherwise null. */
+    /** Returns the number of matching rows if the chunker found all of them at the start of the run; otherwise null. */
     default @Nullable Long matchingRows() {
         return null;
     }
 
-    /** The rows that a job at this position has still to look at; null for the whole table. */
+    /** Returns the rows that a job at this position still has to examine; null for the whole table. */
     default @Nullable ChunkRows rowsAhead(Position position) {
         return null;
     }
 
-    /** What the user should know about the way in which this job finds its rows; usually empty. */
+    /** Returns a message for the user about how this job finds its rows; usually empty. */
     default String notice(Position position) {
         return "";
     }
 
-    /** A place as people read it; empty if it would mean nothing to them. */
+    /** Formats a checkpoint position for progress messages; empty if the position would mean nothing to the user. */
     String toText(String place);
 }

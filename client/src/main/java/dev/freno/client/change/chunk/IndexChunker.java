@@ -15,14 +15,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an index find the rows that match, a page of keys at a time, and splits each page into chunks. It reads only
- * those rows, and stores none of their keys.
+ * Finds the matching rows through an index, one page of keys at a time, and splits each page into chunks. Only matching
+ * rows are read, and their keys are not saved in the database.
  *
- * <p>An {@code UPDATE} gets its pages in the order of the table's key, and its place is a key, as with
- * {@link KeysetChunker}. In the order of another index, a row that somebody moves in that index could come twice.
+ * <p>For an {@code UPDATE}, the pages are sorted by the table's key, and the checkpoint holds the last processed key,
+ * as with {@link KeysetChunker}. In the order of a secondary index, a row whose indexed column is changed concurrently
+ * could be updated twice.
  *
- * <p>A {@code DELETE} gets its pages in the order of the index, and has no place: the rows that are done are gone.
- * Somebody can move a row behind the cursor, so passes are repeated until one page holds all rows that are left.
+ * <p>For a {@code DELETE}, the pages are sorted by the index, and the checkpoint needs no key, because processed rows
+ * are gone. A concurrent update can move a row into the part of the index that was already read, so the index is read
+ * again until one page holds all remaining rows.
  */
 public final class IndexChunker implements Chunker {
     private final Transactions transactions;
@@ -35,24 +37,24 @@ public final class IndexChunker implements Chunker {
     private IndexCursor.Page page = new IndexCursor.Page(List.of(), List.of());
     private boolean isFirstPage;
 
-    /** The first key of the page that is not done. */
+    /** The index, within the current page, of the first key that is not processed yet. */
     private int offset;
 
-    /** The chunk that was handed out last, and the offset behind it. */
+    /** The most recently returned chunk, and the offset in the page at which that chunk ends. */
     private @Nullable Chunk lastChunk;
 
     private int offsetAfterLastChunk;
 
-    /** The position to which {@link #offset} belongs. */
+    /** The job's position that corresponds to the current {@link #offset} in the page. */
     private @Nullable Position current;
 
     private long rowsInPass;
     private long rowsInPassBefore = Long.MAX_VALUE;
 
     /**
-     * Reads nothing yet.
+     * Creates a chunker that reads keys through an index cursor, without accessing the database yet.
      *
-     * @param pageSize how many keys are held in memory
+     * @param pageSize the number of keys that are held in memory
      */
     public IndexChunker(
             Transactions transactions,
@@ -150,7 +152,10 @@ public final class IndexChunker implements Chunker {
         return page.keys().size() < pageSize;
     }
 
-    /** If passes get no shorter, rows begin to match as fast as they are deleted, or a trigger keeps them. */
+    /**
+     * Returns whether a delete must read the index once more. The passes end when they stop getting shorter, which
+     * happens if new rows match as fast as rows are deleted, or if a trigger prevents the deletion.
+     */
     private boolean needsAnotherPass() {
         return matching.isGone() && !isFirstPage && rowsInPass < rowsInPassBefore;
     }

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out the keys of a {@link KeyList}. A place is the number of a part and the number of a key in that part, such
- * as {@code 3,1200}.
+ * Splits a job's saved {@link KeyList} into chunks. A position consists of the number of a part of the list and the
+ * index of a key in that part, such as {@code 3,1200}.
  */
 public final class KeyListChunker implements Chunker {
     private final Transactions transactions;
@@ -27,9 +27,9 @@ public final class KeyListChunker implements Chunker {
     private long rowsLeft;
 
     /**
-     * Reads nothing yet.
+     * Creates a chunker for a key list, without reading the list yet.
      *
-     * @param rows how many keys the list has
+     * @param rows the number of keys in the list
      */
     public KeyListChunker(Transactions transactions, CheckpointStore store, KeyList list, long rows) {
         this.transactions = transactions;
@@ -39,14 +39,18 @@ public final class KeyListChunker implements Chunker {
         this.rowsLeft = rows;
     }
 
-    /** The keys that follow a position, up to the end of their part. */
+    /** Reads the unprocessed keys of a key list, from a position up to the end of the list's current part. */
     public static List<Key> nextKeys(Connection connection, CheckpointStore store, KeyList list, Position position)
             throws SQLException {
         List<Key> keys = Key.decodedLines(store.readPart(connection, list.name(), place(position, 0)));
         return keys.subList(place(position, 1), keys.size());
     }
 
-    /** @param half 0 for the number of the part, 1 for that of the key */
+    /**
+     * Extracts one of the two numbers of a position in a key list, such as {@code 3,1200}.
+     *
+     * @param half 0 for the number of the list's part, 1 for the index of the key in that part
+     */
     private static int place(Position position, int half) {
         String at = position.at();
         return at == null ? 0 : Integer.parseInt(Key.decoded(at).parts().get(half));

@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Changes the rows of a key list, whose condition reads what the job changes.
+ * Changes the rows of a key list, which a job needs if its condition reads data that the job itself changes.
  *
- * <p>A listed row that no longer matches is the hard case. "Its user has more than 200 logins" stops being true because
- * of the job itself, and the row must be deleted. "It duplicates another row" stops being true because somebody deleted
- * the other row, and it must stay. The row is changed only if a {@link ReadChecksum} proves that nobody else has written
- * what the condition reads. Otherwise it is reported as doubtful.
+ * <p>The difficult case is a listed row that no longer matches. The condition "the user has more than 200 logins"
+ * becomes false because of the job's own deletes, and the row must still be deleted. The condition "the row duplicates
+ * another row" becomes false because another session deleted the other row, and the row must stay. So such a row is
+ * changed only if a {@link ReadChecksum} proves that no other session has written to the data that the condition reads.
+ * Otherwise the row is skipped and reported.
  */
 public final class KeyListWriter implements ChunkWriter {
     private final Transactions transactions;
@@ -37,7 +38,10 @@ public final class KeyListWriter implements ChunkWriter {
         this.checksums = new ReadChecksum(transactions.dialect(), plan.key(), matching);
     }
 
-    /** Two scans of whole tables differ only by the job's own changes if both see the same snapshot. */
+    /**
+     * Also requires one snapshot if the checksum scans whole tables before and after the change, so that the two scans
+     * differ only by the job's own changes.
+     */
     @Override
     public boolean needsOneSnapshot() {
         return writer.needsOneSnapshot()
@@ -48,7 +52,7 @@ public final class KeyListWriter implements ChunkWriter {
     @Override
     public Result write(Connection connection, Request request) throws SQLException {
         List<Key> locked = selector.lock(connection, "TRUE", request.rows());
-        // The condition and the checksum can read whole tables, which takes longer than a chunk may.
+        // Use the longer timeout of a search, because the condition and the checksum can scan whole tables.
         transactions.limitFor(Purpose.SEARCH);
         List<Key> chosen = selector.select(connection, matching.where(), locked);
         Set<Key> matches = new HashSet<>(chosen);
@@ -80,7 +84,7 @@ public final class KeyListWriter implements ChunkWriter {
             checksum = checksum.add(checksums.ofAffected(connection, rows));
             transactions.limitFor(Purpose.CHANGE);
         }
-        // The candidates of an incomplete chunk come again, and its doubtful rows are reported then.
+        // An incomplete chunk is repeated, so report its skipped rows only when the chunk is complete.
         List<Key> reported = result.isComplete() ? doubtful : List.of();
         return new Result(
                 result.changed(),

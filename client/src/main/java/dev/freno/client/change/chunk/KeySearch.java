@@ -15,46 +15,47 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of all rows that match, read by one query, and held in memory until they are stored as a key list.
+ * The keys of all matching rows, read by one query, and held in memory until they are stored as a key list.
  *
  * <p>Immutable.
  *
- * @param parts encoded keys, each followed by a line feed
- * @param checksum that of the tables which the condition reads, from the same snapshot; null if there is none
+ * @param parts the parts of the key list; each part consists of encoded keys, each followed by a line feed
+ * @param checksum the checksum of the tables that the condition reads, from the same snapshot; null if there is none
  */
 public record KeySearch(
         List<String> parts, long rows, @Nullable BigInteger checksum) {
 
     public static final int MOST_ROWS = 10_000_000;
 
-    /** A part has to fit into a {@code TEXT} column of MySQL. */
+    /** The maximum length of one part of a key list, which must fit into a MySQL {@code TEXT} column. */
     private static final int LONGEST_PART = 60_000;
 
     private static final int FETCH_SIZE = 5_000;
 
-    /** The share of the heap that keys may take. */
+    /** The fraction of the JVM's heap that the keys of the matching rows may occupy. */
     private static final double MOST_HEAP = 0.5;
 
     /**
-     * Searches in a transaction of its own.
+     * Reads the keys of all matching rows, in a separate transaction.
      *
-     * @throws IllegalArgumentException if there are too many keys
+     * @throws IllegalArgumentException if too many rows match
      */
     public static KeySearch run(Transactions transactions, ChangePlan plan, Matching matching) throws SQLException {
         return run(transactions, plan, matching, (long) (Runtime.getRuntime().maxMemory() * MOST_HEAP));
     }
 
-    /** The same with a limit for the memory that the keys take. */
+    /** Reads the keys of all matching rows, and fails if the keys need more than {@code maxBytes} of memory. */
     public static KeySearch run(Transactions transactions, ChangePlan plan, Matching matching, long mostBytes)
             throws SQLException {
         transactions.begin(Purpose.SEARCH, true);
         Connection connection = transactions.connection();
-        // Rows that refer to others usually have higher keys, and have to be deleted first.
+        // Sort descending: in a self-referencing table, child rows usually have higher keys than their parents, and
+        // must be deleted first.
         String order = matching.hasChildren()
                 ? " ORDER BY "
                         + String.join(" DESC, ", plan.key().of(matching.alias()).names()) + " DESC"
                 : "";
-        // The LIMIT also overrides MySQL's sql_select_limit.
+        // The explicit LIMIT also overrides MySQL's sql_select_limit, which would silently truncate the result.
         String select = plan.selectKeys("(" + matching.where() + ")") + order + " LIMIT " + (MOST_ROWS + 1);
         List<String> parts = new ArrayList<>();
         StringBuilder part = new StringBuilder();

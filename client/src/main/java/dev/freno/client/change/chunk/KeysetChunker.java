@@ -14,26 +14,33 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits the table into ranges of its key, from the first row to the row that was the last when the run began. A place
- * is a key. It reads all rows, so it suits conditions that many rows match, or that no index answers.
+ * Splits a table into ranges of its key (keyset pagination), from the first row to the row that was the last when the
+ * run began. The checkpoint holds the last processed key. Every row is read, so this chunker suits conditions that
+ * match many rows or have no usable index.
  *
- * <p>Looking up the row at which a chunk ends takes up to a fifth of a job's time. So if the key is a whole number with
- * few gaps, most ends are calculated from the density of the keys in the last range that was looked up.
+ * <p>Querying the key at which each chunk ends takes up to a fifth of a job's time. So for an integer key with few
+ * gaps, most chunk boundaries are calculated from the density of the keys in the last queried range.
  */
 public final class KeysetChunker implements Chunker {
-    /** So many ends are looked up first, so that a short job knows exactly how many rows it has seen. */
+    /** The number of initial chunks whose boundaries are always queried, so that a short job has exact row counts. */
     private static final int LOOKED_UP_FIRST = 16;
 
     private static final int GUESSED_BETWEEN = 15;
 
-    /** With fewer rows for each number, a calculated range could hold many more rows than intended. */
+    /**
+     * The minimum key density (rows per key value) for calculating chunk boundaries. With sparser keys, a calculated
+     * range could hold many more rows than intended.
+     */
     private static final double FEW_GAPS = 0.5;
 
     private final Transactions transactions;
     private final TableKey key;
     private final boolean canStartOver;
 
-    /** Where a delete was resumed. Rows before it can match by now, so they come after the last row. */
+    /**
+     * The key at which a stopped delete was resumed. Earlier rows may have begun to match since, so the job processes
+     * them again after reaching the end of the table.
+     */
     private @Nullable String resumedAt;
 
     private int ends;
@@ -41,11 +48,11 @@ public final class KeysetChunker implements Chunker {
     private double rowsPerNumber;
 
     /**
-     * Where a chunk ends.
+     * The upper boundary of a chunk.
      *
-     * @param last the last key of the chunk, whether a row has it or not
-     * @param rows about how many rows the chunk has
-     * @param most how many it can have
+     * @param last the last key of the chunk; a row with that key need not exist
+     * @param rows the estimated number of rows in the chunk
+     * @param most the maximum number of rows in the chunk
      */
     private record End(Key last, long rows, long most) {}
 
@@ -68,7 +75,7 @@ public final class KeysetChunker implements Chunker {
         });
     }
 
-    /** Rows that were added since the job was stopped become a part of it. */
+    /** Resumes up to the table's current last key, so that rows inserted while the job was stopped are included. */
     @Override
     public Position resume(Position earlier) throws SQLException {
         Position fresh = begin();

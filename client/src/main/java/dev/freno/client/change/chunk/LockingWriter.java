@@ -19,8 +19,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks the rows of a chunk that match, and then changes exactly these rows, by their keys. That costs a query more than
- * one statement, and is for jobs that have to verify what became of each row, such as a move.
+ * Locks the matching rows of a chunk with {@code SELECT … FOR UPDATE}, and then changes exactly those rows by their
+ * keys. The extra query is needed by jobs that must verify the outcome for each row, such as a move to an archive
+ * table.
  */
 public final class LockingWriter implements ChunkWriter {
     private final Dialect dialect;
@@ -30,14 +31,14 @@ public final class LockingWriter implements ChunkWriter {
     private final StatementWriter statements;
     private final String refusalIfStillMatching;
 
-    /** Null unless the job deletes child rows itself. */
+    /** Deletes rows together with their child rows; null unless the job runs with {@code --children-first}. */
     private final @Nullable FamilyDeleter families;
 
     /**
-     * Reads nothing yet.
+     * Creates a writer that locks rows before changing them, without accessing the database yet.
      *
-     * @param refusalIfStillMatching the error for an {@code UPDATE} whose rows still match afterwards, so that another
-     *     run would change them again; empty if they may
+     * @param refusalIfStillMatching the error to report if rows still match after an {@code UPDATE}, so that a restart
+     *     would update them twice; empty if updated rows may still match
      */
     public LockingWriter(
             Dialect dialect, ChangePlan plan, Matching matching, RowSelector selector, String refusalIfStillMatching) {
@@ -76,9 +77,9 @@ public final class LockingWriter implements ChunkWriter {
     }
 
     /**
-     * Changes rows that are locked, and have been tested.
+     * Changes the rows with these keys, which the caller has already locked and tested against the condition.
      *
-     * @param size how many rows a transaction may delete, with the child rows
+     * @param size the maximum number of rows that one transaction may delete, including child rows
      */
     public Result change(Connection connection, List<Key> keys, int size) throws SQLException {
         if (keys.isEmpty()) {
@@ -96,11 +97,12 @@ public final class LockingWriter implements ChunkWriter {
         }
         Result result = statements.write(connection, new Request(rows, keys.size(), keys.size(), null));
         long affected = result.tables().get(result.tables().size() - 1).rows();
-        // Fewer rows are deleted if a cascade was faster, or if a trigger or a policy keeps some.
+        // The DELETE can affect fewer rows than were locked: either ON DELETE CASCADE removed some of the rows first,
+        // or a trigger or a row security policy kept them. Count the rows that remain.
         long kept = matching.isGone() && affected < keys.size() ? plan.key().count(connection, rows) : 0;
         if (move != null) {
             long deleted = dialect.rowsDeletedBySession(connection) - deletedBefore;
-            // A REPLACE counts the rows of the archive that it overwrites twice.
+            // Subtract the archive rows that a REPLACE overwrote, which the server counts as deleted rows, too.
             checkMove(connection, keys.size(), affected, deleted - (result.changed() - keys.size()));
         }
         if (!refusalIfStillMatching.isEmpty()
@@ -124,7 +126,10 @@ public final class LockingWriter implements ChunkWriter {
                 counts.get(0).rows(), counts, System.nanoTime() - began, 0, List.of(), null, deleted.isFinished());
     }
 
-    /** The parents are locked, so no child can be added after this. */
+    /**
+     * Fails if moving these rows would delete child rows through {@code ON DELETE CASCADE}. The parent rows are locked,
+     * so no child row can be inserted after this check.
+     */
     private void checkNoChildren(Connection connection, Move move, ChunkRows rows) throws SQLException {
         Condition parents = plan.key().condition(rows);
         for (ForeignKey key : move.cascades()) {
@@ -140,10 +145,11 @@ public final class LockingWriter implements ChunkWriter {
     }
 
     /**
-     * Copy and delete are limited to the same locked keys. So if both affect as many rows as there are keys, exactly the
-     * deleted rows were copied. {@link StatementWriter} has compared the copies.
+     * Verifies that a move has deleted exactly the rows that it copied. The {@code INSERT} and the {@code DELETE} are
+     * limited to the same locked keys, so it suffices that both affect one row per key. {@link StatementWriter} has
+     * already checked the count of the {@code INSERT}.
      *
-     * @param deletedInAll with the rows that triggers have deleted, if the server counts them
+     * @param deletedInAll the number of deleted rows including those deleted by triggers, if the server counts them
      */
     private void checkMove(Connection connection, int keys, long deleted, long deletedInAll) throws SQLException {
         String table = plan.key().table().replace("`", "");

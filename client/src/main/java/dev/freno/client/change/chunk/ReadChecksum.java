@@ -15,17 +15,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checksum of all that a condition reads, as evidence that nobody but the job has written to it.
+ * A checksum of the data that a job's condition reads, used to prove that no other session has changed that data.
  *
- * <p>The checksum is a sum of one hash for each row. So each chunk can add the difference that its own changes make, and
- * the result differs from the tables' real checksum exactly if somebody else has written.
+ * <p>The checksum is the sum of one hash per row, so each chunk can add the difference that its own changes make. The
+ * result then differs from the tables' real checksum only if another session has written to the tables.
  *
  * <p>Immutable.
  */
 final class ReadChecksum {
     /**
-     * If triggers or cascades change rows outside of the chunk, only two scans in each chunk show the job's own
-     * difference. Larger tables get no checksum then.
+     * The maximum number of rows for which a checksum is kept if triggers or cascades change rows outside of the chunk.
+     * In that case, each chunk must scan the tables twice to measure the effect of its own changes.
      */
     private static final long MOST_RESCANNED_ROWS = 100_000;
 
@@ -41,7 +41,9 @@ final class ReadChecksum {
         this.needsScans = matching.analysis().hasSideEffects();
     }
 
-    /** The checksum before the first chunk; null if the job cannot keep one. */
+    /**
+     * Computes the checksum before the job's first chunk; null if there are no tables to watch, or they are too large.
+     */
     @Nullable BigInteger initial(Connection connection) throws SQLException {
         long rows = 0;
         for (WatchedTable table : needsScans ? tables : List.<WatchedTable>of()) {
@@ -51,17 +53,17 @@ final class ReadChecksum {
         return tables.isEmpty() || isTooLarge ? null : ofAll(connection);
     }
 
-    /** Reads all watched tables completely. */
+    /** Computes the checksum with a full scan of each watched table that the job's condition reads. */
     BigInteger ofAll(Connection connection) throws SQLException {
         BigInteger sum = BigInteger.ZERO;
         for (int i = 0; i < tables.size(); i++) {
-            // The factor keeps a row that moves from one table to another from cancelling itself out.
+            // Weight each table differently, so that moving a row from one table to another changes the checksum.
             sum = sum.add(sum(connection, tables.get(i), Condition.TRUE).multiply(BigInteger.valueOf(2L * i + 1)));
         }
         return sum;
     }
 
-    /** The share of the checksum that changing these rows of the job's table can alter. */
+    /** Computes the part of the checksum that can change when the job changes these rows of its table. */
     BigInteger ofAffected(Connection connection, ChunkRows rows) throws SQLException {
         return needsScans ? ofAll(connection) : sum(connection, tables.get(0), key.condition(rows));
     }

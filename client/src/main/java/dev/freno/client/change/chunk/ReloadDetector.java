@@ -19,11 +19,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Notices that a table was emptied and loaded again while its job was stopped. Resuming would then skip the first rows.
+ * Detects that a table was truncated and reloaded while its job was stopped. Resuming from the checkpoint would then
+ * skip the first rows.
  *
- * <p>The catalog cannot tell: {@code TRUNCATE} leaves no trace in that of MySQL, and in that of PostgreSQL it looks like
- * {@code VACUUM FULL}. So the checkpoint has a sample of changed rows, and a resumed job looks whether its changes are
- * still in them.
+ * <p>The catalog does not show a reload: {@code TRUNCATE} leaves no trace on MySQL, and looks like {@code VACUUM FULL}
+ * on PostgreSQL. So the checkpoint holds a sample of changed rows, and a resumed job checks whether those rows still
+ * have the job's changes.
  *
  * <p>Immutable.
  */
@@ -31,16 +32,19 @@ public final class ReloadDetector {
     private static final int SAMPLE_SIZE = 16;
     private static final int ROWS_PER_CHUNK = 4;
 
-    /** Once the sample is full, only one in so many chunks renews a part of it. */
+    /** Once the sample of changed rows is full, the sample is partly renewed at this interval, in chunks. */
     private static final int CHUNKS_PER_RENEWAL = 32;
 
-    /** If the condition is too expensive to evaluate twice, so many candidates are read in the hope that some match. */
+    /**
+     * The number of rows that are read from a chunk for the sample if the job's condition is too expensive to evaluate
+     * twice. Some of these rows are likely to match.
+     */
     private static final int CANDIDATES = 200;
 
-    /** The sample has to fit into the checkpoint. */
+    /** Rows with longer keys than this are not sampled, because the sample must fit into the checkpoint. */
     private static final int LONGEST_KEY = 500;
 
-    /** Instead of the hash of a row that is not there. */
+    /** The placeholder for the hash of a row that does not exist. */
     private static final String DELETED = "";
 
     private final Dialect dialect;
@@ -52,7 +56,8 @@ public final class ReloadDetector {
         this.plan = plan;
         List<String> columns =
                 plan.tellingColumns(dialect.columns(connection, plan.key().table()));
-        // For a delete, or without the right to read an assigned column, the sample shows whether its rows exist.
+        // For a delete, or if the account may not read the updated columns, hash only the key. The sample then shows
+        // only whether its rows exist.
         boolean isReadable = !plan.isDelete()
                 && !columns.isEmpty()
                 && Sql.isAllowed(
@@ -62,17 +67,17 @@ public final class ReloadDetector {
         this.hash = dialect.hash(isReadable ? columns : plan.key().names());
     }
 
-    /** The sample of a job that has changed no row yet. */
+    /** Returns the empty sample with which a new job starts, including the identity of the table's storage. */
     public TableSample begin(Connection connection) throws SQLException {
         return new TableSample(dialect.identity(connection, plan.key().table()), List.of());
     }
 
-    /** Whether the chunk with this number adds rows to the sample. */
+    /** Returns whether rows of the chunk with this number should be added to the sample of changed rows. */
     public boolean wantsRows(TableSample sample, long chunk) {
         return sample.rows().size() < SAMPLE_SIZE || chunk % CHUNKS_PER_RENEWAL == 0;
     }
 
-    /** The hashes of some rows of a chunk, before it is changed. */
+    /** Reads the hashes of a few rows of a chunk, before the chunk is changed. */
     public Map<Key, String> readBefore(Connection connection, ChunkRows rows) throws SQLException {
         Matching matching = plan.matching();
         boolean isCheap = matching != null
@@ -83,7 +88,10 @@ public final class ReloadDetector {
                 : read(connection, plan.key().table(), "", "TRUE", rows, CANDIDATES);
     }
 
-    /** Adds rows that the open transaction has changed, and drops the oldest but for those of the first chunk. */
+    /**
+     * Adds rows that the current transaction has changed to the sample. If the sample is full, its oldest rows are
+     * dropped, except for the rows of the first chunk.
+     */
     public TableSample extend(Connection connection, TableSample sample, Map<Key, String> before) throws SQLException {
         List<TableSample.Row> changed = new ArrayList<>();
         List<TableSample.Row> unchanged = new ArrayList<>();
@@ -94,7 +102,7 @@ public final class ReloadDetector {
                 (row.before().equals(row.after()) ? unchanged : changed).add(row);
             }
         });
-        // A copy leaves its rows unchanged. They still show whether the table has been loaded with other rows.
+        // INSERT … SELECT does not change its source rows. Sampling them still reveals a reload with different rows.
         boolean isCopy = !plan.isDelete() && !plan.tables().contains(plan.key().table());
         List<TableSample.Row> rows = new ArrayList<>(sample.rows());
         (isCopy ? unchanged : changed).stream().limit(ROWS_PER_CHUNK).forEach(rows::add);
@@ -104,7 +112,7 @@ public final class ReloadDetector {
         return new TableSample(sample.identity(), List.copyOf(rows));
     }
 
-    /** Whether the table seems to have lost the changes that the job has made. */
+    /** Returns whether the sampled rows have lost the job's changes, which suggests that the table was reloaded. */
     public boolean isReloaded(Connection connection, TableSample sample) throws SQLException {
         if (hasSameStorage(connection, sample)) {
             return false;
@@ -119,13 +127,14 @@ public final class ReloadDetector {
             intact += row.after().equals(value) ? 1 : 0;
             reverted += row.before().equals(value) && !row.after().equals(value) ? 1 : 0;
         }
-        // A row with a third value, or a missing row, can be the work of the application.
+        // Reverted rows suggest a reload. A missing row, or a row with neither its old nor its new hash, may just have
+        // been changed by the application, and only counts if no sampled row is intact.
         return !sample.rows().isEmpty() && (intact == 0 || reverted > intact);
     }
 
     /**
-     * Whether most of the next rows of a key list are gone, as after a new load with other keys. The sample of a delete
-     * cannot show that, because its rows are gone in either case.
+     * Returns whether most of the next rows of a key list no longer exist, as after a reload with different keys. The
+     * sample of a delete cannot reveal such a reload, because the sampled rows are deleted anyway.
      */
     public boolean hasLostListedRows(Connection connection, TableSample sample, List<Key> next) throws SQLException {
         Matching matching = plan.matching();
@@ -134,11 +143,14 @@ public final class ReloadDetector {
         }
         List<Key> examined = next.subList(0, Math.min(CANDIDATES, next.size()));
         boolean isMostlyGone = 2 * read(connection, examined).size() < examined.size();
-        // The job's own cascades and triggers can have deleted them.
+        // The missing rows may have been deleted by cascades or triggers of the job's own deletes.
         return isMostlyGone && !plan.deletesOtherRowsOfItsTable(connection, dialect);
     }
 
-    /** A partitioned table has no storage of its own, so the second half of its identity is always 0. */
+    /**
+     * Returns whether the table's OID and relfilenode are unchanged, which rules out a {@code TRUNCATE}. Always false
+     * for a partitioned table, whose relfilenode is always 0.
+     */
     private boolean hasSameStorage(Connection connection, TableSample sample) throws SQLException {
         String identity = dialect.identity(connection, plan.key().table());
         return !identity.isEmpty() && !identity.endsWith(".0") && identity.equals(sample.identity());

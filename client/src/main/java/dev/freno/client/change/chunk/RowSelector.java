@@ -14,11 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Locks the candidates of a chunk, and tests the condition on them.
+ * Locks the candidate rows of a chunk, and tests the job's condition on the locked rows.
  *
- * <p>The order matters if the condition reads other tables. Suppose that an order for a cart is being inserted. A
- * statement that waits for the cart's lock goes on with the snapshot from before the wait, misses the order, and deletes
- * the cart. So the rows are locked by one statement, and tested by the next.
+ * <p>Locking must come first if the condition reads other tables. Suppose that a job deletes carts without orders,
+ * while an order for a cart is being inserted. A statement that waits for the cart's lock continues with its snapshot
+ * from before the wait, misses the new order, and deletes the cart. So one statement locks the rows, and a second
+ * statement tests the condition.
  *
  * <p>Immutable.
  */
@@ -28,10 +29,11 @@ public final class RowSelector {
     private final boolean canLock;
 
     /**
-     * Reads nothing yet.
+     * Creates a selector for the rows of a job's table, without accessing the database.
      *
-     * @param canLock false if the account cannot use {@code FOR UPDATE}. The transaction must then have one snapshot, in
-     *     which PostgreSQL fails to change a row that somebody else has changed or given a child
+     * @param canLock false if the account cannot use {@code FOR UPDATE}. The transaction must then use
+     *     {@code REPEATABLE READ}, in which PostgreSQL fails to change a row that another session has changed, or has
+     *     inserted a child row for
      */
     public RowSelector(ChangePlan plan, Matching matching, boolean canLock) {
         this.plan = plan;
@@ -43,13 +45,13 @@ public final class RowSelector {
         return canLock;
     }
 
-    /** The keys of the candidates that match. Nobody else can change these rows until the transaction ends. */
+    /** Locks the candidate rows that match the job's condition until the transaction ends, and returns their keys. */
     public List<Key> lockMatching(Connection connection, ChunkRows candidates) throws SQLException {
         if (!canLock || !matching.analysis().readsOtherRows()) {
             return lock(connection, matching.where(), candidates);
         }
-        // PostgreSQL writes a lock into the row, so only rows that seem to match are locked. MySQL must not read before
-        // it locks: the first read fixes the snapshot of the whole transaction.
+        // PostgreSQL writes each row lock to the row itself, so lock only rows that seem to match. On MySQL, lock all
+        // candidates before any plain read, because the first read fixes the snapshot of the whole transaction.
         boolean isPostgres = plan.statements().get(0).syntax.isPostgres;
         List<Key> locked = isPostgres && !(candidates instanceof ChunkRows.Listed)
                 ? lock(connection, matching.where(), candidates)
@@ -57,12 +59,12 @@ public final class RowSelector {
         return select(connection, matching.where(), locked);
     }
 
-    /** Locks the candidates for which a condition is true, and returns their keys. */
+    /** Locks the candidate rows that match a condition, and returns their keys. */
     public List<Key> lock(Connection connection, String condition, ChunkRows candidates) throws SQLException {
         return query(connection, condition, candidates, canLock ? " FOR UPDATE" : "");
     }
 
-    /** Those of some locked rows for which a condition is true. */
+    /** Returns the keys of those already locked rows that match a condition. */
     public List<Key> select(Connection connection, String condition, List<Key> locked) throws SQLException {
         return locked.isEmpty() ? locked : query(connection, condition, new ChunkRows.Listed(locked), "");
     }
@@ -70,7 +72,7 @@ public final class RowSelector {
     private List<Key> query(Connection connection, String condition, ChunkRows candidates, String lock)
             throws SQLException {
         Condition rows = plan.key().of(matching.alias()).condition(candidates);
-        // The LIMIT overrides MySQL's sql_select_limit.
+        // The explicit LIMIT overrides MySQL's sql_select_limit, which would silently truncate the result.
         String select = plan.selectKeys("(" + condition + ") AND " + rows.sql()) + " LIMIT " + Integer.MAX_VALUE + lock;
         List<Key> keys = new ArrayList<>();
         try (PreparedStatement statement =

@@ -20,29 +20,32 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Executes a job's statements for a chunk, and rolls back if one of them has changed more rows than the chunk has. */
+/** Executes a job's statements for one chunk. Rolls back if a statement changes more rows than the chunk contains. */
 public final class StatementWriter implements ChunkWriter {
-    /** The warnings with which MySQL reports that it has stored another value than it was given. */
+    /** The codes of the warnings with which MySQL reports that it truncated or replaced a value when storing it. */
     private static final Set<Integer> VALUE_CHANGED = Set.of(1048, 1263, 1264, 1265, 1366);
 
     private final ChangePlan plan;
     private final List<Template> statements;
     private final Map<Integer, @Nullable TargetCounts> targetCounts = new HashMap<>();
 
-    /** How many rows were in the largest chunk that had more than the chunker expected. */
+    /** The row count of the largest chunk so far that contained more rows than the chunker had expected. */
     private long largestChunk;
 
     /**
-     * Prepares nothing yet.
+     * Creates a writer for a job's statements, without accessing the database.
      *
-     * @param statements those of the plan, with or without the user's condition
+     * @param statements the statements of the plan, with or without the user's condition
      */
     public StatementWriter(ChangePlan plan, List<Template> statements) {
         this.plan = plan;
         this.statements = statements;
     }
 
-    /** Otherwise a row that is written, or becomes old enough, between two statements is seen only by the second. */
+    /**
+     * Requires one snapshot if a chunk has several statements. Otherwise a row that is inserted, or reaches an age
+     * limit, between an {@code INSERT … SELECT} and a {@code DELETE} would be deleted without a copy.
+     */
     @Override
     public boolean needsOneSnapshot() {
         return statements.stream().filter(statement -> !statement.is(0, "SET")).count() > 1;
@@ -77,7 +80,10 @@ public final class StatementWriter implements ChunkWriter {
         return Result.of(counts.get(0).rows(), counts, System.nanoTime() - began);
     }
 
-    /** Returns null unless a statement changes several tables, or one table under several aliases. */
+    /**
+     * Returns the per-table row counter for a multi-table {@code DELETE} or {@code UPDATE}; null for any other
+     * statement.
+     */
     private @Nullable TargetCounts targetCounts(Connection connection, int statement) throws SQLException {
         if (!targetCounts.containsKey(statement)) {
             Template sql = statements.get(statement);
@@ -107,7 +113,10 @@ public final class StatementWriter implements ChunkWriter {
         }
     }
 
-    /** Without strict mode, MySQL cuts values to fit the archive. Deleting the originals would make that final. */
+    /**
+     * Fails if MySQL truncated a value while copying a row, as it does without strict mode. Deleting the original row
+     * would make the loss permanent.
+     */
     private static void checkWarnings(@Nullable SQLWarning first) {
         for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
             if (VALUE_CHANGED.contains(warning.getErrorCode())) {
@@ -118,9 +127,11 @@ public final class StatementWriter implements ChunkWriter {
     }
 
     /**
-     * @throws IllegalStateException if the statement has left its chunk
-     * @throws SQLTransientException if the chunk does have so many rows: others have just added them, or several rows
-     *     have the same key
+     * Rolls back a statement that changed more rows than its chunk was expected to contain. Always throws.
+     *
+     * @throws IllegalStateException if the statement changed rows outside of its chunk
+     * @throws SQLTransientException if the chunk really contains that many rows, because other sessions have just
+     *     inserted rows, or because several rows have the same key
      */
     private void rollBackOversized(Connection connection, Template statement, ChunkRows rows, int changed)
             throws SQLException {

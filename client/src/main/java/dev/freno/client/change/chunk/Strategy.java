@@ -19,11 +19,11 @@ import java.sql.Types;
 import java.util.List;
 
 /**
- * Chooses the {@link Chunker} and the {@link ChunkWriter} for a plan. It queries the catalog and the query planner,
- * in transactions of its own.
+ * Chooses the {@link Chunker} and the {@link ChunkWriter} for a job's plan. Queries the catalog and {@code EXPLAIN} in
+ * separate transactions.
  */
 public final class Strategy {
-    /** An index is worth its random reads if the table has at least so many times as many rows as the index finds. */
+    /** An index is used only if it selects at most one in this many rows of the table, since its reads are random. */
     private static final int FEW = 4;
 
     private final Transactions transactions;
@@ -40,7 +40,7 @@ public final class Strategy {
         this.key = plan.key();
     }
 
-    /** Whether the keys of all matching rows must be listed first. */
+    /** Returns whether the job must collect the keys of all matching rows before it changes the first chunk. */
     public boolean needsKeyList() throws SQLException {
         return transactions.read(Purpose.CHANGE, open -> findIfKeyListIsNeeded());
     }
@@ -57,8 +57,8 @@ public final class Strategy {
     }
 
     /**
-     * Whether a key looks like {@code (state, id)}, which partitioning by state demands. If the application changes the
-     * state of a row that is done, the row comes again in the order of that key.
+     * Returns whether a key looks like {@code (state, id)}, as in a table that is partitioned by state. If the
+     * application changes the state of an already processed row, keyset pagination can reach that row a second time.
      */
     private static boolean beginsWithState(TableKey key) {
         List<Column> columns = key.columns();
@@ -69,7 +69,7 @@ public final class Strategy {
         return columns.size() > 1 && isText && columns.get(columns.size() - 1).isWholeNumber();
     }
 
-    /** The chunker for a job without a key list. */
+    /** Chooses the chunker for a job that needs no key list. */
     public Chunker chunker(int pageSize) throws SQLException {
         return transactions.read(Purpose.SEARCH, open -> chooseChunker(pageSize));
     }
@@ -84,7 +84,8 @@ public final class Strategy {
             return alongKey;
         }
         if (matching.hasChildren() && dialect.refersToItself(connection, key.table())) {
-            // Rows that refer to others usually have higher keys, and have to be deleted first.
+            // In a self-referencing table, child rows usually have higher keys than their parents, and must be deleted
+            // first. So read the keys in descending order.
             return alongIndex(matching, List.of(), true, pageSize, 0);
         }
         IndexAccess access = dialect.indexAccess(
@@ -95,7 +96,8 @@ public final class Strategy {
         }
         long rows = access.estimatedRows();
         List<Column> indexColumns = matching.isGone() ? indexColumns(access) : List.of();
-        // To sort a page by the table's key, the database reads all rows that the index finds, again for each page.
+        // If pages are sorted by the table's key, each page rereads all rows that the index finds. That must cost less
+        // than one scan of the table.
         boolean isCheaper = !indexColumns.isEmpty() || (double) rows * (rows / pageSize + 1) <= tableRows;
         return isCheaper ? alongIndex(matching, indexColumns, false, pageSize, rows) : alongKey;
     }
@@ -117,9 +119,9 @@ public final class Strategy {
     }
 
     /**
-     * The writer that tests the condition at the least cost.
+     * Chooses the cheapest {@link ChunkWriter} that tests the job's condition safely.
      *
-     * @param refusalIfStillMatching see {@link LockingWriter}
+     * @param refusalIfStillMatching the error to report if updated rows still match; see {@link LockingWriter}
      */
     public ChunkWriter writer(boolean hasKeyList, String refusalIfStillMatching) throws SQLException {
         return transactions.read(Purpose.CHANGE, open -> chooseWriter(hasKeyList, refusalIfStillMatching));

@@ -16,22 +16,22 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Counts the rows of each table for a MySQL statement that changes several, for which the server reports only the sum.
- * A locking query counts them just before the statement.
+ * Counts the changed rows per table for a multi-table {@code DELETE} or {@code UPDATE} on MySQL, where the server
+ * reports only the total. A {@code SELECT … FOR UPDATE} counts the rows just before the statement runs.
  *
  * <p>Immutable.
  */
 final class TargetCounts {
     private final TableCount.Action action;
 
-    /** The tables that are counted by their keys, and the query for their counts. */
+    /** The target tables whose rows can be counted by a unique key, and the query that counts those rows. */
     private final List<String> counted;
 
     private final Template select;
 
     /**
-     * The name for the rest of the sum: the tables without a key, or the table that the statement has several aliases
-     * for. Empty if there is no rest.
+     * The label for the changed rows that cannot be counted separately: the names of the tables that lack a unique key,
+     * or are changed under several aliases. Empty if there are no such tables.
      */
     private final String rest;
 
@@ -65,7 +65,7 @@ final class TargetCounts {
         this.rest = others.stream().distinct().collect(Collectors.joining(" and "));
     }
 
-    /** The rows that the statement will change in the tables with a key. */
+    /** Counts the rows that the statement is about to change in each target table that has a unique key. */
     List<TableCount> before(Connection connection, TableKey key, ChunkRows rows) throws SQLException {
         List<TableCount> counts = new ArrayList<>();
         if (counted.isEmpty()) {
@@ -81,7 +81,9 @@ final class TargetCounts {
         return counts;
     }
 
-    /** The counts of all tables, given the sum that the server has reported. */
+    /**
+     * Returns the row counts of all target tables, attributing the rest of the server's total to the uncounted tables.
+     */
     List<TableCount> after(List<TableCount> before, long sum) {
         long left = sum - before.stream().mapToLong(TableCount::rows).sum();
         List<TableCount> counts = new ArrayList<>(before);

@@ -1,7 +1,8 @@
 /**
- * Decides which rows belong to the next chunk, and changes them in one transaction.
+ * Decides which rows belong to a job's next chunk, and changes those rows in one transaction.
  *
- * <p>A chunker only narrows down the rows. The user's condition is tested again in each transaction:
+ * <p>A chunker only selects candidate rows, such as a range of the primary key. The user's condition is tested in the
+ * transaction that changes the rows:
  *
  * <pre>{@code
  * SELECT id FROM carts WHERE id > 4000 ORDER BY id LIMIT 1 OFFSET 999   -- 5120, the end of the chunk

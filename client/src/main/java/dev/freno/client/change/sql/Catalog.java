@@ -7,13 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads how tables are connected: foreign keys, triggers, views and stored routines. MySQL and MariaDB show an account
- * only the objects on which it has rights, so an empty result is no proof there; see {@link #grantToSeeAllTables}.
+ * Reads foreign keys, triggers, views and stored routines from the database's catalog. MySQL and MariaDB show an
+ * account only the objects on which it has privileges, so an empty result proves nothing there; see
+ * {@link #grantToSeeAllTables}.
  *
- * <p>Uses one connection, outside of transactions. Confined to a thread.
+ * <p>Uses one connection, outside of transactions. Not thread-safe.
  */
 public interface Catalog {
-    /** A statement that changes rows. */
+    /** The kind of statement that fires a trigger. */
     enum Event {
         INSERT,
         UPDATE,
@@ -21,10 +22,10 @@ public interface Catalog {
     }
 
     /**
-     * A trigger, a rule or a stored routine.
+     * The code of a trigger, a PostgreSQL rule, or a stored function or procedure.
      *
-     * @param source its body; null if the account may not read it
-     * @param isPure whether it is declared to depend on its arguments alone ({@code IMMUTABLE})
+     * @param source the routine's body; null if the account may not read the body
+     * @param isPure whether the routine is declared {@code IMMUTABLE}, so that its result depends only on its arguments
      */
     record Routine(String name, @Nullable String source, boolean isPure) {}
 
@@ -35,40 +36,46 @@ public interface Catalog {
     }
 
     /**
-     * A catalog that also finds foreign keys from other databases of a MariaDB server. That opens each table of the
-     * server, so it is only for jobs that would lose rows otherwise.
+     * Returns a catalog that also finds foreign keys from other databases on a MariaDB server. That search opens every
+     * table on the server, so it is used only for jobs that could otherwise lose rows.
      */
     default Catalog inAllDatabases() {
         return this;
     }
 
-    /** The same name for all spellings of a table or view, usable in statements; empty if there is no such table. */
+    /** Returns the canonical name of a table or view, quoted for use in SQL; empty if there is no such table. */
     String fullName(String table) throws SQLException;
 
-    /** The same text for all tables that share rows: a partitioned table and its partitions. */
+    /** Returns an identifier that a partitioned table shares with all of its partitions: the name of the root table. */
     String family(String table) throws SQLException;
 
-    /** The tables that a name in the body of a routine can mean, whatever the search path of the routine is. */
+    /** Returns the tables that a table name in a stored routine could refer to, under any {@code search_path}. */
     List<String> tablesNamed(String name) throws SQLException;
 
-    /** The {@link #fullName}s of all tables in the same schema as this one. */
+    /** Returns the canonical names of all tables in the same schema as the given table. */
     List<String> tablesBeside(String table) throws SQLException;
 
-    /** The foreign keys whose parent is this table, including those of the table to itself. */
+    /** Returns the foreign keys that reference the given table, including self-references. */
     List<ForeignKey> foreignKeysTo(String table) throws SQLException;
 
-    /** The triggers and rules that run when rows of a table are changed in this way. */
+    /**
+     * Returns the triggers and PostgreSQL rules that fire on an {@code INSERT}, {@code UPDATE} or {@code DELETE} on a
+     * table.
+     */
     List<Routine> triggers(String table, Event event) throws SQLException;
 
-    /** The stored functions and procedures with one of these names, which are in lower case. */
+    /** Returns the stored functions and procedures that have one of the given lower-case names. */
     List<Routine> routines(Collection<String> names) throws SQLException;
 
     boolean isView(String table) throws SQLException;
 
-    /** The query of a view; null if the account may not read it. */
+    /** Returns the {@code SELECT} that defines a view; null if the account may not read the definition. */
     @Nullable String viewDefinition(String view) throws SQLException;
 
-    /** The {@code GRANT} that lets the account see all foreign keys to a table; empty if it sees them already. */
+    /**
+     * Returns the {@code GRANT} that the account needs to see all foreign keys to a table; empty if no grant is
+     * missing.
+     */
     default String grantToSeeAllTables(String table) throws SQLException {
         return "";
     }

@@ -6,22 +6,25 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some rows of a table, by their keys: those of a chunk.
+ * Identifies the rows of one chunk: by a key range, by a list of keys, or by a condition.
  *
  * <p>Immutable.
  */
 public sealed interface ChunkRows {
-    /** The rows behind a key, or from the beginning, up to another one, which is included. */
+    /**
+     * The rows whose key is greater than {@code after} and at most {@code upTo}. If {@code after} is null, there is no
+     * lower bound.
+     */
     record Range(@Nullable Key after, Key upTo) implements ChunkRows {}
 
-    /** The rows with these keys, of which there is at least one. */
+    /** The rows that have one of the listed keys. The list is never empty. */
     record Listed(List<Key> keys) implements ChunkRows {}
 
     /**
-     * The rows of a table without a unique key for which a condition is true.
+     * The rows of a chunk in a table without a unique key, which are selected by a condition.
      *
-     * @param condition returns the condition for the prefix of the table's columns, such as {@code o.}
-     * @param limit the {@code LIMIT} that MySQL's statements get; 0 for none
+     * @param condition builds the condition, given the alias prefix of the table's columns, such as {@code o.}
+     * @param limit the {@code LIMIT} to append to statements on MySQL; 0 for none
      */
     record Selected(Function<String, Condition> condition, int limit) implements ChunkRows {}
 }

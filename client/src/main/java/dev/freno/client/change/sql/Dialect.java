@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SQL that differs between PostgreSQL and MySQL or MariaDB. A method that only one of them needs has a default that
- * does nothing. All methods accept a table's name as the user wrote it, and as {@link #quoted} returns it.
+ * The SQL that differs between PostgreSQL and MySQL or MariaDB. Methods that only one database needs have a default
+ * that does nothing. Table names are accepted both as the user wrote them and as {@link #quoted} returns them.
  *
  * <p>Immutable.
  */
@@ -20,32 +20,36 @@ public interface Dialect {
         return product.equals("PostgreSQL") ? new PostgreSqlDialect() : new MySqlDialect();
     }
 
-    /** The name of an existing table, as a statement needs it. */
+    /** Returns the name of an existing table, quoted for use in SQL. */
     String quoted(Connection connection, String table) throws SQLException;
 
-    /** The columns of a table that a statement can write to, quoted if necessary; empty if there is no such table. */
+    /** Returns a table's non-generated columns, quoted if necessary; empty if there is no such table. */
     List<String> columns(Connection connection, String table) throws SQLException;
 
-    /** Whether statements find a table or a view of this name. */
+    /** Returns whether a table or view with this name is visible to the session. */
     default boolean hasTable(Connection connection, String name) throws SQLException {
         return !columns(connection, name).isEmpty();
     }
 
-    /** A sentence with another spelling, for a name that no table has; empty if there is no other spelling. */
+    /** Returns a hint on quoting for the error that a table does not exist; empty if quoting would not help. */
     default String namesAdvice(String name) {
         return "";
     }
 
-    /** The session's account, as {@code GRANT … TO} needs it. */
+    /** Returns the name of the session's account, in the form that {@code GRANT … TO} requires. */
     String account(Connection connection) throws SQLException;
 
-    /** The clause behind the columns of an {@code INSERT} that lets it write to identity columns. */
+    /**
+     * Returns the clause that lets an {@code INSERT} write to identity columns: {@code OVERRIDING SYSTEM VALUE} on
+     * PostgreSQL.
+     */
     default String overriding() {
         return "";
     }
 
     /**
-     * Whether an index answers {@code (a, b) > (?, ?)}. If not, it answers {@code a > ? OR (a = ? AND b > ?)}.
+     * Returns whether the database can use an index for a row comparison such as {@code (a, b) > (?, ?)}. If not, the
+     * comparison must be written as {@code a > ? OR (a = ? AND b > ?)}.
      */
     default boolean comparesRows() {
         return false;
@@ -54,21 +58,21 @@ public interface Dialect {
     /** Whether {@code ORDER BY} returns {@code NULL} before all other values. */
     boolean sortsNullsFirst();
 
-    /** The condition for the rows that have one of these keys. */
+    /** Builds the SQL condition that selects the rows with the given keys, such as {@code id IN (?, ?)}. */
     Condition listed(List<Column> columns, List<Key> keys);
 
-    /** An expression for a hash of some columns of a row, as a whole number that can be summed. */
+    /** Returns an SQL expression that hashes the given columns of a row to an integer, for use in {@code SUM()}. */
     String hash(List<String> columns);
 
     /**
-     * Asks the query planner how a query reaches the rows of a table.
+     * Uses {@code EXPLAIN} to find the index through which a query would read a table.
      *
-     * @param alias that of the table in the query, such as {@code o.}; can be empty
-     * @return null if it reads the whole table
+     * @param alias the table's alias prefix in the query, such as {@code o.}; can be empty
+     * @return null if the query would scan the whole table
      */
     @Nullable IndexAccess indexAccess(Connection connection, String table, String alias, String select) throws SQLException;
 
-    /** How many rows the table has according to the server's statistics; 0 if there are none. */
+    /** Returns a table's row count according to the server's statistics; 0 if there are no statistics. */
     long estimatedRows(Connection connection, String table) throws SQLException;
 
     /** Whether {@code SELECT … FOR UPDATE} is allowed on a table, and returns all rows that a plain query returns. */
@@ -76,89 +80,104 @@ public interface Dialect {
         return true;
     }
 
-    /** Whether row level security applies to the session's role on this table. */
+    /** Returns whether row-level security is active on this table for the session's role. */
     default boolean hidesRows(Connection connection, String table) throws SQLException {
         return false;
     }
 
-    /** Whether a trigger, a rule or a policy can make a {@code DELETE} skip rows without an error. */
+    /** Returns whether a trigger, a rule or a row security policy can make a {@code DELETE} silently skip rows. */
     default boolean mayKeepDeletedRows(Connection connection, String table) throws SQLException {
         return false;
     }
 
-    /** How many rows the session has deleted from all tables, including by triggers; 0 if the server does not count. */
+    /**
+     * Returns the number of rows that the session has deleted from all tables, including by triggers (MySQL's
+     * {@code Handler_delete}); 0 if the server has no such counter.
+     */
     default long rowsDeletedBySession(Connection connection) throws SQLException {
         return 0;
     }
 
-    /** By how much {@link #rowsDeletedBySession} grows for each row that is deleted from this table. */
+    /** Returns how much the counter {@link #rowsDeletedBySession} grows when one row of this table is deleted. */
     default int deletesPerRow(Connection connection, String table) throws SQLException {
         return 1;
     }
 
-    /** Whether a foreign key from a table to itself refuses to delete a row to which another row refers. */
+    /**
+     * Returns whether a table has a self-referencing foreign key with {@code ON DELETE RESTRICT} or {@code NO ACTION}.
+     */
     boolean refersToItself(Connection connection, String table) throws SQLException;
 
     /**
-     * The foreign keys that refer to a table and have no index, such as {@code items (order_id)}. Deleting one row then
-     * reads the whole child table. MySQL always creates that index.
+     * Returns the foreign keys that reference a table and have no index on the child's columns, such as
+     * {@code items (order_id)}. Deleting one parent row then scans the whole child table. Empty on MySQL, which always
+     * creates that index.
      */
     default List<String> unindexedReferences(Connection connection, String table) throws SQLException {
         return List.of();
     }
 
     /**
-     * The storage engine of a table, or of a table that its triggers name, if a rollback does not undo its changes;
-     * otherwise null.
+     * Returns the name of a non-transactional storage engine, such as MyISAM, if the table or a table named in its
+     * triggers uses one; otherwise null.
      */
     default @Nullable String engineWithoutRollback(Connection connection, String table) throws SQLException {
         return null;
     }
 
     /**
-     * Makes {@code NOW()} return the same time until {@link #startClock}, if the account may do that. On PostgreSQL, it
-     * is constant within a transaction anyway.
+     * Makes {@code NOW()} return a constant time until {@link #startClock} is called, if the account may set
+     * {@code timestamp}. On PostgreSQL, {@code NOW()} is constant within a transaction anyway.
      */
     default void stopClock(Connection connection) throws SQLException {}
 
     default void startClock(Connection connection) throws SQLException {}
 
-    /** An expression for the current time, in microseconds since 1970. */
+    /** Returns an SQL expression for the server's current time, in microseconds since 1970. */
     String micros();
 
-    /** A text that changes whenever a table is dropped, emptied or rewritten; empty if the server has none. */
+    /**
+     * Returns an identifier that changes whenever a table is dropped, truncated or rewritten (PostgreSQL's OID and
+     * relfilenode); empty if the server has no such identifier.
+     */
     default String identity(Connection connection, String table) throws SQLException {
         return "";
     }
 
-    /** A text that changes at a failover, after which the last commits can be missing; empty if it is not known. */
+    /**
+     * Returns an identifier of the primary that changes at a failover, after which the last commits may be lost; empty
+     * if unknown.
+     */
     String server(Connection connection) throws SQLException;
 
-    /** The publication that would send a new table to subscribers, which stop if they lack it; empty if there is none. */
+    /**
+     * Returns the name of a PostgreSQL publication that would include a newly created table; empty if there is none.
+     * Subscribers that lack the new table would stop replicating.
+     */
     default String publication(Connection connection) throws SQLException {
         return "";
     }
 
     /**
-     * Lets an {@code UPDATE} of one row find the row by its physical address, and return the new address, if the server
-     * has such addresses.
+     * Extends an {@code UPDATE} of one row so that it finds the row by its {@code ctid} and returns the new
+     * {@code ctid}. On MySQL, returns the statement unchanged.
      */
     default String inPlace(String update, @Nullable String address) {
         return update;
     }
 
-    /** The words in front of a statement that make it return its query plan. */
+    /** Returns the {@code EXPLAIN} prefix that makes a statement return its query plan. */
     default String explain() {
         return "EXPLAIN ";
     }
 
-    /** The steps of a query plan that take long on a large table. */
+    /** Returns the steps in an {@code EXPLAIN} result that are slow on a large table: table scans and sorts. */
     List<String> warnings(ResultSet plan) throws SQLException;
 
-    /** The type of a column for a point in time. */
+    /** Returns the SQL type for a timestamp column. */
     String instant();
 
-    /** The options behind the columns of a {@code CREATE TABLE}. */
+    /** Returns the table options, such as the storage engine, to append to {@code CREATE TABLE}. */
     default String tableOptions() {
         return "";
     }

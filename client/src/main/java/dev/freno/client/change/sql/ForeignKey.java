@@ -3,12 +3,12 @@ package dev.freno.client.change.sql;
 import java.util.List;
 
 /**
- * A foreign key from a child table to a parent table. Tables and columns are quoted as a statement needs them.
+ * A foreign key from a child table to a parent table. Table and column names are quoted for use in SQL.
  *
  * <p>Immutable.
  *
  * @param name the name of the constraint, for messages
- * @param columns the columns of the child, in the same order as {@code parentColumns}
+ * @param columns the child's columns, in the same order as {@code parentColumns}
  */
 public record ForeignKey(
         String name,
@@ -19,12 +19,12 @@ public record ForeignKey(
         Rule onDelete,
         Rule onUpdate) {
 
-    /** What the database does with the child rows when their parent is deleted, or gets another key. */
+    /** The referential action of a foreign key: what happens to child rows {@code ON DELETE} or {@code ON UPDATE}. */
     public enum Rule {
-        /** {@code RESTRICT} or {@code NO ACTION}: the statement fails. */
+        /** {@code RESTRICT} or {@code NO ACTION}: changing a parent row fails while it has child rows. */
         RESTRICT,
         CASCADE,
-        /** {@code SET NULL} or {@code SET DEFAULT}. */
+        /** {@code SET NULL} or {@code SET DEFAULT}: the child rows remain, but lose their reference to the parent. */
         SET_NULL
     }
 }

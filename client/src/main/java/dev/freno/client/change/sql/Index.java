@@ -7,23 +7,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A B-tree index that contains all rows of its table.
+ * A B-tree index that covers all rows of its table (not a partial index).
  *
  * <p>Immutable.
  *
- * @param name for messages
- * @param parts the key columns in the order of the index. The list ends before the first expression
- * @param isUnique whether the index is unique and consists of {@code parts} alone
+ * @param name the index's name, for messages
+ * @param parts the index's columns in order, up to but excluding the first expression
+ * @param isUnique whether the index is unique and has no further columns than {@code parts}
  */
 public record Index(String name, boolean isPrimary, boolean isUnique, List<Part> parts) {
 
     /**
      * One column of an index.
      *
-     * @param isSorted whether the index can answer {@code ORDER BY} up to this column. It cannot if it has only a
-     *     prefix of the column, or sorts it in another direction than the first column
-     * @param distinctValues the server's estimate for the columns up to this one; 0 if there is none
-     * @param obstacle why the values of this column cannot be sent back to the server to find rows; empty if they can
+     * @param isSorted whether the index supports {@code ORDER BY} up to this column; false if only a prefix of the
+     *     column is indexed, or if the column is sorted in a different direction than the first column
+     * @param distinctValues the estimated number of distinct values in the columns up to this one; 0 if unknown
+     * @param obstacle why rows cannot be looked up reliably by this column, such as a {@code FLOAT} type; empty if they
+     *     can
      */
     record Part(Column column, boolean isNullable, boolean isSorted, long distinctValues, String obstacle) {
         boolean supportsRanges() {
@@ -31,7 +32,7 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Part>
         }
     }
 
-    /** The indexes of a table, given by its quoted name, in the order of their names. */
+    /** Reads the indexes of a table, sorted by index name. The table's name must already be quoted. */
     public static List<Index> readAll(Connection connection, Dialect dialect, String table) throws SQLException {
         return dialect instanceof PostgreSqlDialect
                 ? PostgreSqlIndexes.read(connection, table)
@@ -39,9 +40,9 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Part>
     }
 
     /**
-     * Looks up the types of the columns that a foreign key refers to, which are always indexed.
+     * Looks up the types of the parent columns of a foreign key in the parent's indexes, which always contain them.
      *
-     * @throws IllegalArgumentException if the values of a column cannot be used to find rows
+     * @throws IllegalArgumentException if rows cannot be looked up reliably by one of the columns
      */
     public static List<Column> columns(List<Index> indexes, List<String> names) {
         List<Column> columns = new ArrayList<>();
@@ -60,12 +61,15 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Part>
         return List.copyOf(columns);
     }
 
-    /** Whether each row has its own value. A unique index allows any number of rows with a {@code NULL}. */
+    /**
+     * Returns whether the index is unique and {@code NOT NULL}. A nullable unique index allows many rows with
+     * {@code NULL}.
+     */
     boolean identifiesRows() {
         return isUnique && parts.stream().noneMatch(Part::isNullable);
     }
 
-    /** Why the index cannot be used as a key; empty if it can. */
+    /** Returns the reason why a job cannot look up rows by this index; empty if the index is usable. */
     String obstacle() {
         return parts.stream()
                 .map(Part::obstacle)
@@ -74,17 +78,17 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Part>
                 .orElse("");
     }
 
-    /** The leading parts along which keyset pagination works. */
+    /** Returns the index's leading columns that support keyset pagination. */
     List<Part> rangeParts() {
         return parts.stream().takeWhile(Part::supportsRanges).toList();
     }
 
-    /** The columns of {@link #rangeParts}. */
+    /** Returns the names and types of the index's leading columns that support keyset pagination. */
     public List<Column> rangeColumns() {
         return rangeParts().stream().map(Part::column).toList();
     }
 
-    /** The server's estimate of the number of distinct values in {@link #rangeColumns}; 0 if there is none. */
+    /** Returns the estimated number of distinct values in the columns used for keyset pagination; 0 if unknown. */
     public long distinctValues() {
         return rangeParts().stream().mapToLong(Part::distinctValues).max().orElse(0);
     }

@@ -1,13 +1,13 @@
 package dev.freno.client.change.sql;
 
 /**
- * How the database would find the rows of a condition without reading their whole table.
+ * The index that the query planner would use to find the rows that match a condition.
  *
  * <p>Immutable.
  *
- * @param estimatedRows how many rows the query planner expects to find
- * @param table the table or partition whose index finds the rows
- * @param index the name of that index; empty if no single index returns the rows in order, as in a join that begins
- *     with another table
+ * @param estimatedRows the planner's estimate of the number of matching rows
+ * @param table the table or partition that the index belongs to
+ * @param index the name of the index; empty if no single index returns the rows in order, as in a join that begins with
+ *     another table
  */
 public record IndexAccess(long estimatedRows, String table, String index) {}

@@ -32,22 +32,23 @@ public final class IndexCursor {
     private final String from;
     private final boolean isDescending;
 
-    /** The columns of the index, followed by those of the key, which make the order unique. */
+    /** The sort columns: the index's columns, followed by the table's key columns, which make the order unique. */
     private final List<Column> order = new ArrayList<>();
 
     /**
-     * Some keys, in the order of the cursor.
+     * One page of keys, in the order of the index.
      *
-     * @param last the values by which the last row is sorted, from which the next page continues
+     * @param last the sort values of the page's last row, from which the next page continues
      */
     public record Page(List<Key> keys, List<@Nullable String> last) {}
 
     /**
-     * Prepares the queries.
+     * Creates a cursor over the rows of a table, in the order of an index.
      *
      * @param from the table, with its alias if the condition uses one
-     * @param alias in front of its columns, such as {@code o.}; can be empty
-     * @param isDescending only without {@code indexColumns}, which may contain NULL
+     * @param alias the prefix for the table's columns, such as {@code o.}; can be empty
+     * @param isDescending whether to read in descending order; allowed only if {@code indexColumns} is empty, because
+     *     index columns may contain NULL
      */
     public IndexCursor(
             Dialect dialect, TableKey key, String from, String alias, List<Column> indexColumns, boolean isDescending) {
@@ -64,9 +65,9 @@ public final class IndexCursor {
     }
 
     /**
-     * Reads up to {@code size} keys. A shorter page is the last one.
+     * Reads the next page of up to {@code size} keys. A shorter page is the last page.
      *
-     * @param after the {@link Page#last} of the page before; empty for the first page
+     * @param after the {@link Page#last} of the previous page; empty for the first page
      */
     public Page read(Connection connection, Condition condition, List<@Nullable String> after, int size)
             throws SQLException {
@@ -85,7 +86,10 @@ public final class IndexCursor {
         return new Page(keys, last);
     }
 
-    /** The rows that have the same values as a row before this column, and a later value in this column. */
+    /**
+     * Returns the index ranges that follow a row at one sort column: the rows with the same values in all earlier sort
+     * columns, and a later value in this column.
+     */
     private List<Condition> rangesAfter(List<@Nullable String> row, int column) {
         Condition same = Condition.TRUE;
         for (int i = 0; i < column; i++) {
@@ -121,7 +125,8 @@ public final class IndexCursor {
             List<Key> keys,
             List<@Nullable String> last)
             throws SQLException {
-        // Without other names for the results, PostgreSQL would sort by the text that a column is read as.
+        // Alias the result columns. Otherwise PostgreSQL would resolve ORDER BY to the results, which are cast to text,
+        // and sort them as text.
         List<Column> selected = new ArrayList<>(key.columns());
         selected.addAll(order);
         String results = IntStream.range(0, selected.size())

@@ -8,13 +8,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A row's primary key, each part as a text that the database understands.
+ * The key of one row. Each column value is held as text that the database can parse.
  *
  * <p>Immutable.
  */
 public record Key(List<String> parts) {
 
-    /** For example {@code 42} or {@code 42,a%2Cb}. */
+    /** Encodes the key as comma-separated, URL-encoded values, such as {@code 42} or {@code 42,a%2Cb}. */
     public String encoded() {
         return parts.stream()
                 .map(part -> URLEncoder.encode(part, StandardCharsets.UTF_8))
@@ -27,7 +27,7 @@ public record Key(List<String> parts) {
                 .toList());
     }
 
-    /** The format of a key list: each key is encoded, and followed by a line feed. */
+    /** Encodes keys in the format of a saved key list: one encoded key per line. */
     public static String encodedLines(List<Key> keys) {
         return keys.stream().map(key -> key.encoded() + "\n").collect(Collectors.joining());
     }
@@ -36,7 +36,7 @@ public record Key(List<String> parts) {
         return text.lines().map(Key::decoded).toList();
     }
 
-    /** For messages, such as {@code 42, a,b}. */
+    /** Formats the key for messages, as its unescaped column values separated by commas. */
     @Override
     public String toString() {
         return String.join(", ", parts);

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code information_schema} of MySQL and MariaDB, as far as the account may see it. */
+/** Reads the catalog of MySQL and MariaDB from {@code information_schema}, as far as the account's privileges allow. */
 final class MySqlCatalog implements Catalog {
     private static final String FOREIGN_KEY_COLUMNS = """
             SELECT constraint_name AS name, table_schema AS child_schema, table_name AS child, column_name AS col,
@@ -28,7 +28,10 @@ final class MySqlCatalog implements Catalog {
     private final Connection connection;
     private final boolean searchesAllDatabases;
 
-    /** The rows of {@link #FOREIGN_KEY_COLUMNS} by the parent's database: MariaDB opens each table to answer it. */
+    /**
+     * A cache of foreign key columns by the parent table's database, because MariaDB opens every table of a database to
+     * answer the query.
+     */
     private final Map<String, List<Map<String, String>>> foreignKeyColumns = new HashMap<>();
 
     MySqlCatalog(Connection connection, boolean searchesAllDatabases) {
@@ -133,9 +136,9 @@ final class MySqlCatalog implements Catalog {
     }
 
     /**
-     * The line of {@code SHOW CREATE TABLE} that defines a foreign key. MariaDB hides the rules in
-     * {@code referential_constraints} from accounts with rights on single tables. If the line cannot be read, the worst
-     * is assumed.
+     * Returns the line of {@code SHOW CREATE TABLE} that defines a foreign key. MariaDB hides
+     * {@code referential_constraints} from accounts that have only table-level privileges. If the line cannot be read,
+     * the foreign key is assumed to cascade.
      */
     private String definition(String child, String constraint) throws SQLException {
         String worst = "ON DELETE CASCADE ON UPDATE CASCADE";
@@ -183,7 +186,10 @@ final class MySqlCatalog implements Catalog {
                 names.toArray()));
     }
 
-    /** The server does not enforce {@code DETERMINISTIC}, so no routine counts as pure. */
+    /**
+     * Converts catalog rows to routines. No routine counts as pure, because MySQL does not enforce
+     * {@code DETERMINISTIC}.
+     */
     private static List<Routine> routines(List<Map<String, String>> rows) {
         return rows.stream()
                 .map(row -> new Routine(row.getOrDefault("name", ""), nullIfHidden(row.get("source")), false))
@@ -208,7 +214,10 @@ final class MySqlCatalog implements Catalog {
                 MySqlDialect.name(view)));
     }
 
-    /** The server admits that a table does not exist only to an account with a right on the whole database. */
+    /**
+     * Tests for a database-level privilege by querying a table that does not exist. MySQL reports "table doesn't exist"
+     * only to accounts with such a privilege, and "access denied" to others.
+     */
     @Override
     public String grantToSeeAllTables(String table) throws SQLException {
         try {

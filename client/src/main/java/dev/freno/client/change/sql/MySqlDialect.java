@@ -17,20 +17,25 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** MySQL and MariaDB. What the JDBC drivers call a catalog is what everybody else calls a schema there. */
+/** The SQL dialect of MySQL and MariaDB. Their JDBC drivers use the term "catalog" for a schema (database). */
 final class MySqlDialect implements Dialect {
     private static final Set<String> WITHOUT_ROLLBACK = Set.of("MYISAM", "ARIA", "MEMORY", "CSV", "ARCHIVE");
 
     /** The access types of {@code EXPLAIN} that read all rows of a table, or all entries of an index. */
     private static final Set<String> READS_ALL = Set.of("ALL", "index");
 
-    /** A part of a table's name: in backticks, in the quotes of {@code ANSI_QUOTES}, or bare. */
+    /**
+     * Matches one part of a qualified table name: in backticks, in double quotes ({@code ANSI_QUOTES}), or unquoted.
+     */
     private static final Pattern NAME = Pattern.compile("`((?:[^`]|``)+)`|\"((?:[^\"]|\"\")+)\"|[^.]+");
 
-    /** The errors with which a server refuses {@code SET timestamp}, as with {@code secure_timestamp}. */
+    /**
+     * The error codes with which a server refuses {@code SET timestamp}, for example because of
+     * {@code secure_timestamp}.
+     */
     private static final Set<Integer> DENIED = Set.of(1227, 1290);
 
-    /** The parts of a name such as {@code shop.orders}, without quotes. */
+    /** Splits a qualified name such as {@code shop.orders} into its unquoted parts. */
     private static List<String> names(String table) {
         return NAME.matcher(table)
                 .results()
@@ -71,7 +76,7 @@ final class MySqlDialect implements Dialect {
                 .toList();
     }
 
-    /** Runs a query whose parameters are the schema and the name of a table, and returns its first column. */
+    /** Runs a catalog query whose parameters are a table's schema and name, and returns the result's first column. */
     private static List<String> ofTable(Connection connection, String sql, String table) throws SQLException {
         return Sql.column(connection, sql, catalog(connection, table), name(table));
     }
@@ -84,7 +89,7 @@ final class MySqlDialect implements Dialect {
                 values.add(new Value(columns.get(i).sqlType(), key.parts().get(i)));
             }
         }
-        // MariaDB reads the whole table for (a, b) IN ((1, 2), …).
+        // Use OR for a composite key, because MariaDB scans the whole table for (a, b) IN ((1, 2), …).
         String one = columns.size() == 1
                 ? "?"
                 : columns.stream().map(column -> column.compared("=")).collect(Collectors.joining(" AND ", "(", ")"));
@@ -98,7 +103,9 @@ final class MySqlDialect implements Dialect {
         return true;
     }
 
-    /** Each column becomes a number first, because texts of different collations cannot be concatenated. */
+    /**
+     * Hashes each column with {@code CRC32} first, because strings with different collations cannot be concatenated.
+     */
     @Override
     public String hash(List<String> columns) {
         return columns.stream()
@@ -113,12 +120,12 @@ final class MySqlDialect implements Dialect {
         String shownName = name(alias.isEmpty() ? table : alias.substring(0, alias.length() - 1));
         double rows = 1;
         boolean isFirst = true;
-        // The steps of the outer query are in the order of its join.
+        // EXPLAIN lists the tables of the outer query (id 1) in join order.
         for (Map<String, String> step : Sql.rows(connection, explain() + select)) {
             if (!step.getOrDefault("id", "").equals("1")) {
                 continue;
             }
-            // MariaDB adds a percentage if it filters by a second index.
+            // With a rowid filter, MariaDB appends a percentage to the row estimate. Remove the percentage.
             String estimate = step.getOrDefault("rows", "").replaceFirst(" .*", "");
             rows *= estimate.isEmpty() ? 1 : Double.parseDouble(estimate);
             if (shownName.equalsIgnoreCase(step.get("table"))) {
@@ -145,7 +152,9 @@ final class MySqlDialect implements Dialect {
         return status.isEmpty() ? 0 : Long.parseLong(status.get(0).getOrDefault("value", "0"));
     }
 
-    /** MariaDB counts a row of a partitioned table for the table and for the partition. */
+    /**
+     * MariaDB's {@code Handler_delete} counts a row of a partitioned table twice: for the table and for the partition.
+     */
     @Override
     public int deletesPerRow(Connection connection, String table) throws SQLException {
         String options =
@@ -203,7 +212,7 @@ final class MySqlDialect implements Dialect {
                         "SELECT COALESCE(MAX(cardinality), 0) FROM information_schema.statistics"
                                 + " WHERE table_schema = ? AND table_name = ? AND non_unique = 0",
                         table));
-        if (rows.equals("0")) { // no unique index
+        if (rows.equals("0")) { // the table has no unique index, or no statistics for it
             rows = String.join(
                     "",
                     ofTable(
@@ -237,7 +246,8 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public String explain() {
-        return "EXPLAIN FORMAT=TRADITIONAL "; // by default, MySQL 9 answers in another format
+        // Request the tabular format explicitly, because MySQL 9 defaults to a different EXPLAIN format.
+        return "EXPLAIN FORMAT=TRADITIONAL ";
     }
 
     @Override

@@ -14,7 +14,10 @@ import java.util.Set;
 
 /** Reads the indexes of a table from the {@code information_schema} of MySQL or MariaDB. */
 final class MySqlIndexes {
-    /** All columns are selected because MySQL has {@code is_visible}, and MariaDB has {@code ignored}. */
+    /**
+     * Reads a table's index columns. Uses {@code SELECT *} because MySQL has {@code is_visible} where MariaDB has
+     * {@code ignored}.
+     */
     private static final String INDEX_PARTS = "SELECT * FROM information_schema.statistics"
             + " WHERE table_schema = ? AND table_name = ? ORDER BY index_name, seq_in_index";
 
@@ -24,7 +27,10 @@ final class MySqlIndexes {
     private static final String TIME_ZONE =
             "SELECT IF(@@session.time_zone = 'SYSTEM', @@system_time_zone, @@session.time_zone)";
 
-    /** An index sorts these types by the position of a value in the type, but {@code <} compares their texts. */
+    /**
+     * An index sorts {@code ENUM} and {@code SET} values by their internal numbers, but {@code <} compares them as
+     * strings.
+     */
     private static final Set<String> UNORDERED_TYPES = Set.of("ENUM", "SET");
 
     private MySqlIndexes() {}
@@ -74,7 +80,7 @@ final class MySqlIndexes {
         for (Map<String, String> row : rows) {
             String type = types.get(columnName(row).toLowerCase(Locale.ROOT));
             if (type == null) {
-                break; // an expression, or a column that the account may not read
+                break; // The index part is an expression, or a column that the account may not read.
             }
             String cardinality = row.getOrDefault("cardinality", "");
             parts.add(new Index.Part(
@@ -90,8 +96,8 @@ final class MySqlIndexes {
     }
 
     /**
-     * Times and bits are converted on the server. The driver would shift times by the time zone of this JVM, and would
-     * return bits as bytes or as booleans.
+     * Describes how a key column of this type is read and bound. Times and {@code BIT} values are converted on the
+     * server, because the driver would shift times by the JVM's time zone, and return bits as bytes or booleans.
      */
     private static Column column(String name, String type) {
         String text = "%s";
@@ -130,7 +136,7 @@ final class MySqlIndexes {
         return "";
     }
 
-    /** Whether a time zone may have daylight saving time. */
+    /** Returns whether a time zone may have daylight saving time, so that one hour of local time occurs twice. */
     static boolean mayRepeatHours(String zone) {
         return !zone.matches("[+-]\\d\\d:\\d\\d|UTC|GMT|Etc/.*");
     }

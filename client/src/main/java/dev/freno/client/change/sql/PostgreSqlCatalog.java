@@ -9,15 +9,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The system catalogs of PostgreSQL, which every role can read completely. */
+/** Reads PostgreSQL's system catalogs, which every role can read completely. */
 final class PostgreSqlCatalog implements Catalog {
-    /** A table with its partitions and the tables that inherit from it. */
+    /** A recursive {@code WITH} query that lists a table, its partitions, and the tables that inherit from it. */
     private static final String PARTS = """
             WITH RECURSIVE part (id) AS (
               SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
             """;
 
-    /** Each partition has a copy of a foreign key, whose {@code conparentid} is the original. */
+    /**
+     * Lists the foreign keys that reference a table, without the copies that partitions inherit ({@code conparentid}).
+     */
     private static final String FOREIGN_KEYS = PARTS + """
             , found AS (SELECT oid AS id, c.conname, c.conrelid, c.confrelid, c.conkey, c.confkey, c.confdeltype,
                 c.confupdtype, c.conparentid
@@ -36,7 +38,10 @@ final class PostgreSqlCatalog implements Catalog {
               UNION SELECT inhparent, depth + 1 FROM pg_inherits JOIN ancestor ON inhrelid = id)
             SELECT id::regclass::text FROM ancestor ORDER BY depth DESC, id LIMIT 1""";
 
-    /** A body in standard SQL ({@code BEGIN ATOMIC}) is not in {@code prosrc}, and one in C is only a symbol. */
+    /**
+     * Selects the source of a function. A {@code BEGIN ATOMIC} body is not stored in {@code prosrc}, and for a C
+     * function {@code prosrc} holds only a symbol name.
+     */
     private static final String SOURCE = """
             CASE WHEN p.prolang IN (SELECT oid FROM pg_language WHERE lanname IN ('c', 'internal')) THEN ''
               WHEN p.prosrc = '' THEN pg_get_functiondef(p.oid) ELSE p.prosrc END AS source""";
@@ -48,7 +53,10 @@ final class PostgreSqlCatalog implements Catalog {
             SELECT rulename, substring(pg_get_ruledef(oid) FROM '\\mDO\\M.*') FROM pg_rewrite
             WHERE ev_class IN (SELECT id FROM part) AND ev_type = '%s'""";
 
-    /** Built-in functions read no table of the user, except those that execute a query that they get as a text. */
+    /**
+     * Looks up functions by name. Built-in functions are left out because they read no user tables, except for
+     * functions such as {@code query_to_xml}, which execute a query that is passed as text.
+     */
     private static final String ROUTINES = "SELECT proname AS name, provolatile, " + SOURCE + """
             , proname ~ '_to_xml|^ts_stat|^dblink' AS executes_text
             FROM pg_proc p WHERE lower(proname) = ANY (string_to_array(?, ',')) AND prokind <> 'a'
@@ -76,7 +84,7 @@ final class PostgreSqlCatalog implements Catalog {
     public List<String> tablesNamed(String name) throws SQLException {
         String[] parts = name.replace("\"", "").toLowerCase(Locale.ROOT).split("\\.", -1);
         String schema = parts.length > 1 ? parts[parts.length - 2] : "";
-        // to_regclass fails for a schema that the role may not use.
+        // Search pg_class directly, because to_regclass fails for a schema on which the role lacks USAGE.
         return Sql.column(
                 connection,
                 "SELECT c.oid::regclass::text FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace"
@@ -120,7 +128,7 @@ final class PostgreSqlCatalog implements Catalog {
 
     @Override
     public List<Routine> triggers(String table, Event event) throws SQLException {
-        // The bit of pg_trigger.tgtype, and pg_rewrite.ev_type.
+        // The arguments are the event's bit in pg_trigger.tgtype and the event's code in pg_rewrite.ev_type.
         String query =
                 switch (event) {
                     case INSERT -> String.format(Locale.ROOT, TRIGGERS, 4, "3");

@@ -19,11 +19,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL. Keys are read as texts, which loses nothing for any type, and are cast back to the type of their column,
- * because PostgreSQL does not compare a {@code uuid}, for example, with a text.
+ * The SQL dialect of PostgreSQL. Keys are read as text, which is lossless for every type. In conditions, keys are cast
+ * back to their column's type, because PostgreSQL cannot compare, for example, a {@code uuid} with text.
  */
 public final class PostgreSqlDialect implements Dialect {
-    /** A partitioned table has its rows in others, which can be partitioned, too. */
+    /** Lists the tables that physically hold a table's rows, with row estimates, following partitions recursively. */
     private static final String PARTS = """
             WITH RECURSIVE part (id) AS (
               SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
@@ -46,29 +46,31 @@ public final class PostgreSqlDialect implements Dialect {
 
     private static final String IDENTITY = "SELECT oid || '.' || relfilenode FROM pg_class WHERE oid = to_regclass(?)";
 
-    /** A {@code BEFORE DELETE} trigger for each row, or a rule. */
+    /**
+     * Finds row-level {@code BEFORE DELETE} triggers and {@code ON DELETE} rules, both of which can cancel a delete.
+     */
     private static final String KEEPS_ROWS = """
             WITH RECURSIVE part (id) AS (
               SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
             SELECT 1 FROM part WHERE EXISTS (SELECT 1 FROM pg_trigger WHERE tgrelid = id AND tgtype & 11 = 11)
               OR EXISTS (SELECT 1 FROM pg_rewrite WHERE ev_class = id AND ev_type = '4') LIMIT 1""";
 
-    /** The first version in which a publication can have all tables of a schema. */
+    /** The first PostgreSQL version that supports publications {@code FOR TABLES IN SCHEMA}. */
     private static final int NEWER = 15;
 
     private static final String OR_SCHEMA = " OR oid IN (SELECT pnpubid FROM pg_publication_namespace"
             + " JOIN pg_namespace schema ON schema.oid = pnnspid WHERE nspname = current_schema())";
 
-    /** A bare name that SQL would not take, such as {@code my-table}. */
+    /** Matches an unquoted table name that needs quotes in SQL, such as {@code my-table}. */
     private static final Pattern NEEDS_QUOTES = Pattern.compile("(?U)[^\"]*[^\\w$.\"][^\"]*");
 
-    /** A step of a query plan that reads a table or an index. */
+    /** Matches a line of {@code EXPLAIN} output that scans a table or an index. */
     private static final Pattern SCAN = Pattern.compile("(?<kind>Seq|Bitmap Heap|Bitmap Index|Index Only|Index) Scan"
             + "(?: Backward)?(?: using (?<index>\"[^\"]+\"|\\S+))? on (?<on>\"[^\"]+\"|\\S+)");
 
     private static final Pattern ROWS = Pattern.compile("rows=(\\d+)");
 
-    /** The name as {@code to_regclass} accepts it. */
+    /** Quotes a table name if {@code to_regclass} would not accept the name without quotes. */
     private static String name(String table) {
         return NEEDS_QUOTES.matcher(table).matches() ? "\"" + table.replace(".", "\".\"") + "\"" : table;
     }
@@ -97,7 +99,7 @@ public final class PostgreSqlDialect implements Dialect {
         return true;
     }
 
-    /** With an array for each column, the statement has the same text for any number of keys. */
+    /** Binds one array per key column, so that the statement's text does not depend on the number of keys. */
     @Override
     public Condition listed(List<Column> columns, List<Key> keys) {
         List<Value> arrays = IntStream.range(0, columns.size())
@@ -174,7 +176,10 @@ public final class PostgreSqlDialect implements Dialect {
         return Sql.text(connection, "SELECT quote_ident(current_user)");
     }
 
-    /** {@code FOR UPDATE} needs the right {@code UPDATE}, and leaves out the rows that an update policy hides. */
+    /**
+     * {@code FOR UPDATE} requires the {@code UPDATE} privilege, and omits rows that a row security policy for updates
+     * hides.
+     */
     @Override
     public boolean canLockRows(Connection connection, String table) throws SQLException {
         return !hidesRows(connection, table)
@@ -199,13 +204,13 @@ public final class PostgreSqlDialect implements Dialect {
         return "CAST(extract(epoch FROM clock_timestamp()) * 1000000 AS bigint)";
     }
 
-    /** Each failover begins a timeline. */
+    /** Returns the primary's timeline ID, because each failover starts a new timeline. */
     @Override
     public String server(Connection connection) {
         try {
             return Sql.text(connection, "SELECT substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)");
         } catch (SQLException unknown) {
-            return ""; // as on Aurora
+            return ""; // The WAL functions are not available everywhere, for example not on Aurora.
         }
     }
 

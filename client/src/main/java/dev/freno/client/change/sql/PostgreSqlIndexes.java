@@ -14,8 +14,9 @@ import java.util.Set;
 /** Reads the indexes of a table from the catalog of PostgreSQL. */
 final class PostgreSqlIndexes {
     /**
-     * One row for each key column of each index; {@code INCLUDE} columns are left out. The operators are those of the
-     * index, because the search path need not contain them, for example those of {@code citext}.
+     * Returns one row per key column of each B-tree index, without {@code INCLUDE} columns. The comparison operators
+     * are read from the index's operator class and qualified with their schema, because operators such as those of
+     * {@code citext} may not be on the {@code search_path}.
      */
     private static final String INDEX_PARTS = """
             SELECT i.relname AS index, indisprimary, indisunique, quote_ident(attname) AS name, attnotnull,
@@ -42,17 +43,17 @@ final class PostgreSqlIndexes {
             "SELECT datcollversion <> pg_database_collation_actual_version(oid)"
                     + " FROM pg_database WHERE datname = current_database()";
 
-    /** The first version that records the version of a database's default collation. */
+    /** The first PostgreSQL version that records the version of a database's default collation. */
     private static final int RECORDS_DEFAULT_COLLATION = 15;
 
-    /** In the order of the strategy numbers of a B-tree. */
+    /** The comparison operators, in the order of PostgreSQL's B-tree strategy numbers. */
     private static final List<String> SIGNS = List.of("<", "<=", "=", ">=", ">");
 
     private static final Set<String> WHOLE_NUMBERS = Set.of("smallint", "integer", "bigint");
 
     private PostgreSqlIndexes() {}
 
-    /** @param table the quoted name */
+    /** Reads the B-tree indexes of a table. The table's name must already be quoted. */
     static List<Index> read(Connection connection, String table) throws SQLException {
         List<Map<String, String>> rows = Sql.rows(connection, INDEX_PARTS, table);
         boolean hasOldDefaultCollation = rows.stream().anyMatch(PostgreSqlIndexes::hasDefaultCollation)
@@ -75,9 +76,10 @@ final class PostgreSqlIndexes {
         List<Index.Part> parts = new ArrayList<>();
         for (Map<String, String> row : rows) {
             if (!isPrimary && !isTrue(row, "has_default_order")) {
-                break; // an expression, or an order that a plain comparison does not use, such as text_pattern_ops
+                break; // The index part is an expression, or has a non-default sort order such as text_pattern_ops.
             }
-            // After an upgrade of the operating system, texts can compare in another order than the index has them in.
+            // After an upgrade of the operating system, a changed collation can sort strings differently than the index
+            // does.
             boolean isOutdated =
                     isTrue(row, "has_old_collation") || (hasOldDefaultCollation && hasDefaultCollation(row));
             String obstacle = isOutdated

@@ -7,9 +7,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clauses of one {@code SELECT}, {@code DELETE} or {@code UPDATE} within a statement. All positions are indexes of
- * the statement's tokens, and the end of a range is not included. This class does not validate the syntax: the
- * database does.
+ * Locates the clauses of one {@code SELECT}, {@code DELETE} or {@code UPDATE} within a tokenized statement. All
+ * positions are token indexes, and the end of a range is exclusive. The syntax is not validated here, but by the
+ * database.
  *
  * <p>Immutable.
  */
@@ -20,7 +20,7 @@ public final class Query {
     private static final Set<String> LAST_CLAUSES =
             Set.of("HAVING", "LIMIT", "FETCH", "UNION", "EXCEPT", "INTERSECT", "RETURNING");
 
-    /** How a source is joined to the sources before it. The first source and a comma count as inner joins. */
+    /** The type of join between a table and the preceding tables. The first table and a comma count as inner joins. */
     public enum Join {
         INNER,
         LEFT,
@@ -29,16 +29,18 @@ public final class Query {
     }
 
     /**
-     * A table, subquery or function that a query reads.
+     * One item of a {@code FROM} clause: a table, a subquery or a function. All positions are token indexes.
      *
-     * @param joinStart where the comma or the words of the join begin; the same as {@code start} for the first source
-     * @param start where the source begins
-     * @param end where the source ends, and its {@code ON} or {@code USING} begins
-     * @param conditionEnd where its {@code ON} or {@code USING} ends; the same as {@code end} if it has neither
-     * @param table the name as it is written; empty for a subquery or a function
-     * @param alias as it is written; empty if there is none
-     * @param qualifier what qualifies its columns, as it is written: the alias, or else the name without the schema
-     * @param isBare whether it consists of a name and an alias alone, without {@code ONLY}, partitions or index hints
+     * @param joinStart the position of the preceding comma or join keywords; equal to {@code start} for the first item
+     * @param start the position at which the item begins
+     * @param end the position at which the item ends, and its {@code ON} or {@code USING} clause begins
+     * @param conditionEnd the end of the {@code ON} or {@code USING} clause; equal to {@code end} if there is no such
+     *     clause
+     * @param table the table's name as written; empty for a subquery or a function
+     * @param alias the alias as written; empty if there is none
+     * @param qualifier the name that qualifies the item's columns: the alias, or else the table's name without the
+     *     schema
+     * @param isBare whether the item is only a name and an alias, without {@code ONLY}, partitions or index hints
      */
     public record Source(
             Join join,
@@ -51,21 +53,28 @@ public final class Query {
             String qualifier,
             boolean isBare) {}
 
-    /** A range of tokens. */
+    /** A range of tokens in a statement. The end is exclusive. */
     public record Span(int start, int end) {}
 
-    /** A condition such as {@code a.id = b.parent}, with the parts of both names and without quotes. */
+    /**
+     * An equality of two columns, such as {@code a.id = b.parent}. Each side holds the unquoted parts of a column name.
+     */
     public record Equality(List<String> left, List<String> right) {}
 
     public final Template sql;
 
-    /** The position of {@code SELECT}, {@code DELETE} or {@code UPDATE}. */
+    /** The token index of the query's {@code SELECT}, {@code DELETE} or {@code UPDATE} keyword. */
     public final int verb;
 
-    /** The position of {@code WHERE}; the same as {@link #tail} if there is none. */
+    /**
+     * The token index of the query's {@code WHERE} keyword; equal to {@link #tail} if there is no {@code WHERE} clause.
+     */
     public final int where;
 
-    /** Where the clauses after the condition begin, such as {@code ORDER BY}; the same as {@link #end} if none do. */
+    /**
+     * The token index of the first clause after {@code WHERE}, such as {@code ORDER BY}; the query's end if there is
+     * none.
+     */
     public final int tail;
 
     public final int end;
@@ -85,7 +94,7 @@ public final class Query {
         this.sources = List.copyOf(readSources());
     }
 
-    /** All queries of a statement, including its subqueries, in the order of their verbs. */
+    /** Returns all queries of a statement, including subqueries, in the order in which they begin. */
     public static List<Query> allOf(Template statement) {
         return IntStream.range(0, statement.tokens.size())
                 .filter(i -> statement.isVerb(i) && statement.isKeyword(i, Set.of("SELECT", "DELETE", "UPDATE")))
@@ -107,7 +116,10 @@ public final class Query {
                 || (sql.is(i, "ON") && sql.isKeyword(i + 1, Set.of("CONFLICT", "DUPLICATE")) && !sql.is(i + 2, "."));
     }
 
-    /** The first of these keywords in a range of this query, outside of parentheses; else the end of the range. */
+    /**
+     * Returns the index of the first of these keywords in a token range, ignoring nested parentheses. Returns the end
+     * of the range if no keyword is found.
+     */
     public int find(int from, int to, String... keywords) {
         return Math.min(to, sql.find(from, group, Set.of(keywords)));
     }
@@ -120,12 +132,12 @@ public final class Query {
         return where < tail;
     }
 
-    /** The condition after {@code WHERE}; empty if there is none. */
+    /** Returns the text of the query's {@code WHERE} condition; empty if there is none. */
     public String condition() {
         return sql.text(where + 1, tail);
     }
 
-    /** The position after the verb and MySQL's modifiers, such as {@code IGNORE}. */
+    /** Returns the token index after the query's first keyword and MySQL's modifiers, such as {@code DELETE IGNORE}. */
     public int afterModifiers() {
         int position = verb + 1;
         while (!sql.isPostgres() && sql.isKeyword(position, MYSQL_MODIFIERS)) {
@@ -134,13 +146,16 @@ public final class Query {
         return position;
     }
 
-    /** The assignments of an {@code UPDATE}. */
+    /** Returns the token range of the assignments in the {@code SET} clause of an {@code UPDATE}. */
     public Span assignments() {
         int set = find(verb, where, "SET");
         return new Span(set + 1, find(set, where, "FROM"));
     }
 
-    /** The position of the {@code USING} of a {@code DELETE}, as opposed to that of a join; else {@link #where}. */
+    /**
+     * Returns the token index of the {@code USING} in {@code DELETE … USING} (not of a join), or else the index of
+     * {@code WHERE}.
+     */
     private int using() {
         int using = find(verb, where, "USING");
         return using < find(verb, where, "JOIN") ? using : where;
@@ -208,7 +223,7 @@ public final class Query {
                         && sourceEnd == (hasAlias ? aliasAt + 1 : nameEnd));
     }
 
-    /** The sources as they are written after the {@code FROM} of a {@code SELECT}. */
+    /** Returns the query's tables and joins as text that can follow {@code FROM} in a {@code SELECT}. */
     public String from() {
         Source first = sources.get(0);
         int last = sources.get(sources.size() - 1).conditionEnd();
@@ -218,26 +233,30 @@ public final class Query {
                 : sql.text(first.start(), last);
     }
 
-    /** The query of a source that is a subquery; null for a table or a function. */
+    /** Returns the subquery of a derived table in the {@code FROM} clause; null for a plain table or a function. */
     public @Nullable Query subquery(Source source) {
         return sql.is(source.start(), "(") && sql.is(source.start() + 1, "SELECT")
                 ? new Query(sql, source.start() + 1)
                 : null;
     }
 
-    /** Whether a name without quotes qualifies the columns of a source. */
+    /**
+     * Returns whether an unquoted name is the alias or table name that qualifies the columns of a {@code FROM} item.
+     */
     public boolean isQualifier(String name, Source source) {
         return !source.qualifier().isEmpty() && sql.unquoted(source.qualifier()).equalsIgnoreCase(name);
     }
 
-    /** Whether the parts of a name denote a column of a source. A name without a qualifier may denote one. */
+    /** Returns whether a possibly qualified name can refer to the given column of a {@code FROM} item. */
     public boolean isColumn(List<String> name, Source source, String column) {
         return !name.isEmpty()
                 && name.get(name.size() - 1).equalsIgnoreCase(column)
                 && (name.size() == 1 || isQualifier(name.get(name.size() - 2), source));
     }
 
-    /** The sources whose rows a {@code DELETE} or {@code UPDATE} changes; empty if one of them is not known. */
+    /**
+     * Returns the tables whose rows a {@code DELETE} or {@code UPDATE} changes; empty if a target cannot be identified.
+     */
     public List<Source> targets() {
         if (sql.isPostgres() || sources.size() <= 1) {
             return sources.stream().limit(1).toList();
@@ -261,7 +280,7 @@ public final class Query {
         return targets.stream().distinct().toList();
     }
 
-    /** The items of a list of this query that commas separate. */
+    /** Splits a comma-separated list of tokens into its items, ignoring commas in nested parentheses. */
     public List<Span> items(Span list) {
         List<Span> items = new ArrayList<>();
         int start = list.start();
@@ -274,7 +293,7 @@ public final class Query {
         return items;
     }
 
-    /** The parts of a condition that {@code AND} connects. Each of them is true for each row that matches. */
+    /** Splits a condition at its top-level {@code AND} operators. Every matching row satisfies each of the parts. */
     public List<Span> conjuncts(int from, int to) {
         if (from >= to) {
             return List.of();
@@ -311,8 +330,8 @@ public final class Query {
     }
 
     /**
-     * The equalities of two columns that are true for each result in which a source has a row: those of the
-     * {@code WHERE}, of inner joins, and of the source's own join. Each is returned in both directions.
+     * Returns the column equalities that hold in every result row to which the given table contributes: those in the
+     * {@code WHERE} clause, in inner joins, and in the table's own join. Each equality is returned in both directions.
      */
     public List<Equality> equalities(Source source) {
         List<Span> conditions = new ArrayList<>(conjuncts(where + 1, tail));
@@ -324,7 +343,8 @@ public final class Query {
             } else if (holds
                     && joined.end() < joined.conditionEnd()
                     && !joined.qualifier().isEmpty()) {
-                for (int i = joined.end() + 2; i < joined.conditionEnd(); i += 2) { // USING (a, b)
+                // each column of USING (a, b) is an equality
+                for (int i = joined.end() + 2; i < joined.conditionEnd(); i += 2) {
                     List<String> column = sql.name(i);
                     addBothWays(equalities, List.of(sql.unquoted(joined.qualifier()), column.get(0)), column);
                 }
@@ -349,12 +369,14 @@ public final class Query {
         equalities.add(new Equality(right, left));
     }
 
-    /** The whole statement, with this query limited to the chunk of a source. */
+    /**
+     * Returns the whole statement, with {@code alias.{chunk}} for the given table added to this query's {@code WHERE}.
+     */
     public String withChunk(Source source) {
         return withCondition(source.qualifier() + "." + Template.CHUNK);
     }
 
-    /** The whole statement, with one more condition in this query. */
+    /** Returns the whole statement, with a condition added to this query's {@code WHERE} clause by {@code AND}. */
     public String withCondition(String added) {
         return sql.replace(where, tail, "WHERE " + (hasWhere() ? "(" + condition() + ") AND " : "") + added);
     }

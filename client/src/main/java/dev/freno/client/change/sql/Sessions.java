@@ -3,24 +3,22 @@ package dev.freno.client.change.sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Where a job gets its connections from. */
+/** Opens database connections for a job, and prepares each transaction on those connections. */
 @FunctionalInterface
 public interface Sessions {
-    /** What a transaction is for. */
+    /** The purpose of a transaction, which determines its timeouts. */
     enum Purpose {
-        /** To change the rows of a chunk. */
+        /** The transaction changes the rows of one chunk, or runs a similarly short query. */
         CHANGE,
-        /** To find all rows that match, without which the job cannot begin. */
+        /** The transaction searches for matching rows, which the job needs in order to continue. */
         SEARCH,
-        /** To count them, without which the job can do. */
+        /** The transaction counts the matching rows, which is optional for the job. */
         COUNT
     }
 
-    /** A connection, which is closed after use. */
+    /** Opens a database connection, which the caller closes after use. */
     Connection open() throws SQLException;
 
-    /**
-     * Called at the beginning of each transaction, for what is to hold only as long as that.
-     */
+    /** Applies settings that last for one transaction, such as timeouts. Called at the start of each transaction. */
     default void begin(Connection connection, Purpose purpose) throws SQLException {}
 }

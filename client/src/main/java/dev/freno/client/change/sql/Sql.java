@@ -15,21 +15,21 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Executes statements whose results are small. The values are bound to the question marks of a statement. */
+/** JDBC helpers for statements with small results. Values are bound to the statement's {@code ?} placeholders. */
 public final class Sql {
     private static final HexFormat HEX = HexFormat.of();
 
     private Sql() {}
 
     /**
-     * A condition in SQL, and the values for its question marks.
+     * An SQL condition, and the values for its {@code ?} placeholders.
      *
      * <p>Immutable.
      */
     public record Condition(String sql, List<Value> values) {
         public static final Condition TRUE = new Condition("TRUE", List.of());
 
-        /** The condition with its values written out, for a statement that a person executes. */
+        /** Returns the condition with its placeholders replaced by literals, for SQL that the user runs by hand. */
         public String withLiterals(Connection connection) throws SQLException {
             SqlTokenizer tokenizer = SqlTokenizer.of(connection);
             boolean hasEscapes = tokenizer.tokens("'\\' -- '").get(0).text().length() > "'\\'".length();
@@ -46,12 +46,12 @@ public final class Sql {
             return text.append(sql.substring(at)).toString();
         }
 
-        /** Both conditions together. */
+        /** Combines this condition and another condition with {@code AND}. */
         public Condition and(Condition other) {
             return joined(" AND ", List.of(this, other));
         }
 
-        /** At least one of these conditions, of which there must be one or more. */
+        /** Combines one or more conditions with {@code OR}. */
         public static Condition anyOf(List<Condition> alternatives) {
             return joined(" OR ", alternatives);
         }
@@ -65,7 +65,7 @@ public final class Sql {
         }
     }
 
-    /** A value as a text, and the type of {@link Types} in which it is sent to the server. */
+    /** A statement parameter: its value as text, and the JDBC type (see {@link Types}) with which it is bound. */
     public record Value(int sqlType, String text) {
         String literal(boolean hasEscapes) {
             return switch (sqlType) {
@@ -81,7 +81,8 @@ public final class Sql {
                 case Types.VARBINARY -> statement.setBytes(index, HEX.parseHex(text));
                 case Types.TIMESTAMP -> {
                     if (text.contains("-00")) {
-                        // MySQL refuses a date without a month or a day as a text, even if a row has it.
+                        // Bind a date with a zero month or day as a number. MySQL rejects such a date as a string, even
+                        // if a row contains that date.
                         statement.setBigDecimal(index, new BigDecimal(text.replaceAll("[^\\d.]", "")));
                     } else {
                         statement.setString(index, text);
@@ -92,7 +93,7 @@ public final class Sql {
         }
     }
 
-    /** A statement with its values, which the caller closes. */
+    /** Prepares a statement and binds its parameters. The caller closes the statement. */
     public static PreparedStatement prepare(Connection connection, String sql, @Nullable Object... values)
             throws SQLException {
         PreparedStatement statement = connection.prepareStatement(sql);
@@ -106,7 +107,7 @@ public final class Sql {
         return statement;
     }
 
-    /** Returns how many rows were changed. */
+    /** Executes a statement, and returns the number of affected rows. */
     public static int execute(Connection connection, String sql, @Nullable Object... values) throws SQLException {
         try (PreparedStatement statement = prepare(connection, sql, values)) {
             statement.execute();
@@ -114,7 +115,7 @@ public final class Sql {
         }
     }
 
-    /** The rows of an answer, each by the names of its columns in lower case. What is {@code NULL} is empty. */
+    /** Runs a query, and returns each row as a map by lower-case column name. {@code NULL} becomes an empty string. */
     public static List<Map<String, String>> rows(Connection connection, String sql, @Nullable Object... values)
             throws SQLException {
         List<Map<String, String>> rows = new ArrayList<>();
@@ -132,7 +133,7 @@ public final class Sql {
         return rows;
     }
 
-    /** The first column of each row. */
+    /** Runs a query, and returns the first column of each row. */
     public static List<String> column(Connection connection, String sql, @Nullable Object... values)
             throws SQLException {
         return rows(connection, sql, values).stream()
@@ -140,7 +141,7 @@ public final class Sql {
                 .toList();
     }
 
-    /** Counts the rows for which a condition is true, but stops reading when the count reaches a limit. */
+    /** Counts the rows that match a condition, but stops reading when the count reaches a limit. */
     public static long countUpTo(Connection connection, String table, Condition rows, long limit) throws SQLException {
         return Long.parseLong(text(
                 connection,
@@ -149,7 +150,7 @@ public final class Sql {
                 rows.values().toArray()));
     }
 
-    /** The first column of the first row; empty if there is none. */
+    /** Runs a query, and returns the first column of the first row; empty if there is no row. */
     public static String text(Connection connection, String sql, @Nullable Object... values) throws SQLException {
         return column(connection, sql, values).stream().findFirst().orElse("");
     }
@@ -157,7 +158,7 @@ public final class Sql {
     /** The type of a column, as {@link ResultSetMetaData} describes it. */
     public record ColumnType(int sqlType, int precision, int scale) {}
 
-    /** The columns that {@code SELECT *} returns from a table or view, by their quoted names. */
+    /** Returns the types of the columns that {@code SELECT *} returns from a table or view, by quoted column name. */
     public static Map<String, ColumnType> resultColumns(Connection connection, String table) throws SQLException {
         String quote = connection.getMetaData().getIdentifierQuoteString();
         Map<String, ColumnType> columns = new LinkedHashMap<>();
@@ -173,7 +174,10 @@ public final class Sql {
         return columns;
     }
 
-    /** Whether the server accepts a statement that has no effect. On PostgreSQL, a refusal aborts the transaction. */
+    /**
+     * Tests privileges by executing a statement that has no effect, and returns whether the server accepted it. On
+     * PostgreSQL, a refused statement aborts the transaction.
+     */
     public static boolean isAllowed(Connection connection, String sql) throws SQLException {
         try {
             execute(connection, sql);

@@ -6,53 +6,56 @@ import java.sql.SQLNonTransientException;
 import java.util.Set;
 
 /**
- * An error of a database, and whether the same statement can succeed later.
+ * A database error, classified by whether retrying the statement can succeed.
  *
  * <p>Immutable.
  */
 public record SqlFailure(Kind kind, SQLException cause) {
-    /** What to do about it. */
+    /** The category of a database error, which determines whether and how the statement is retried. */
     public enum Kind {
-        /** Others are at work on the same rows: try again, for as long as it takes. */
+        /** A lock conflict, deadlock or serialization failure. Retried without limit. */
         BUSY,
-        /** The server has ended a statement that took too long: try again with fewer rows, or more time. */
+        /** A statement timeout. Retried with fewer rows or a longer timeout. */
         SLOW,
-        /** Something that passes, such as a lost connection: try again for a while. */
+        /** A transient error, such as a lost connection. Retried a limited number of times. */
         PASSING,
-        /** The statement, the account or the server has to change first. */
+        /** A permanent error, such as wrong SQL or a missing privilege. Not retried. */
         FINAL
     }
 
     /**
-     * How the states begin that no retry can fix. PostgreSQL's driver has no exceptions of their own for them. 53100 is
-     * a full disk, whose last bytes belong to others, and 45000 what a trigger of MySQL refuses.
+     * The SQLSTATE prefixes of errors that a retry cannot fix. PostgreSQL's driver has no exception classes for these
+     * errors. 53100 is a full disk, whose remaining space the job must not use up, and 45000 is a {@code SIGNAL} from a
+     * MySQL trigger.
      */
     private static final Set<String> WRONG =
             Set.of("0A", "21", "22", "23", "28", "3D", "3F", "42", "45", "53100", "P0");
 
-    /** The disk is full, or the table. */
+    /** MySQL's error codes for a full disk and a full table. */
     private static final Set<Integer> FULL_IN_MYSQL = Set.of(1021, 1114);
 
-    /** {@code EXPLAIN} of a query on a view needs the right {@code SHOW VIEW}. */
+    /** MySQL's error code for {@code EXPLAIN} of a query on a view without the {@code SHOW VIEW} privilege. */
     public static final int NO_EXPLAIN_IN_MYSQL = 1345;
 
-    /** The account has too many connections at the moment, which has the state of a wrong statement. */
+    /** MySQL's error codes for an exceeded connection limit, which is transient but has a syntax error's SQLSTATE. */
     private static final Set<Integer> CROWDED_IN_MYSQL = Set.of(1203, 1226);
 
-    /** Others have changed rows since the transaction began. */
+    /** The SQLSTATE of a serialization failure: another session has changed rows since the transaction began. */
     public static final String CHANGED = "40001";
 
-    /** The same, or rows are locked for longer than the session waits. */
+    /** The SQLSTATEs of a serialization failure, a deadlock and a lock timeout. */
     private static final Set<String> BUSY = Set.of(CHANGED, "40P01", "55P03");
 
     private static final Set<Integer> BUSY_IN_MYSQL = Set.of(1020, 1205, 1213);
 
-    /** Of PostgreSQL, and of MySQL and MariaDB. */
+    /**
+     * The SQLSTATEs of a statement that was cancelled or timed out: 57014 on PostgreSQL, 70100 on MySQL and MariaDB.
+     */
     private static final Set<String> SLOW = Set.of("57014", "70100");
 
     private static final int SLOW_IN_MYSQL = 3024;
 
-    /** Decides by the state and the number that the server has sent, and by the driver's class. */
+    /** Classifies an exception by its SQLSTATE, its vendor error code and its Java class. */
     public static SqlFailure of(SQLException cause) {
         return new SqlFailure(kind(cause, String.valueOf(cause.getSQLState()), cause.getErrorCode()), cause);
     }
@@ -72,7 +75,7 @@ public record SqlFailure(Kind kind, SQLException cause) {
         return isWrong && !CROWDED_IN_MYSQL.contains(code) ? Kind.FINAL : Kind.PASSING;
     }
 
-    /** What went wrong, without the driver's own number of the connection. */
+    /** Returns the error message without the {@code (conn=123)} prefix that the MariaDB driver adds. */
     public String message() {
         return String.valueOf(cause.getMessage()).replaceFirst("\\(conn=\\d+\\) ", "");
     }

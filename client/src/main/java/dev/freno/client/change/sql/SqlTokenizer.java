@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Divides SQL into tokens, with the strings, quoted names and comments of one kind of server.
+ * Splits SQL into tokens, following one server's rules for strings, quoted identifiers and comments.
  *
  * <p>Immutable.
  */
@@ -20,25 +20,29 @@ public final class SqlTokenizer {
     private static final String PLAIN = "'(?:[^']|'')*+'";
     private static final String ESCAPED = "'(?:[^'\\\\]|''|\\\\.)*+'";
 
-    /** Strings come first, since {@code E'…'} begins like a word. JDBC writes the operator {@code ?} as {@code ??}. */
+    /**
+     * The pattern for one token. Strings are tried before words, because {@code E'…'} begins like a word. {@code ??} is
+     * one token, because JDBC escapes PostgreSQL's {@code ?} operator that way.
+     */
     private static final String TOKEN = "(?s)(?<blank>\\s++|%s)|(?<text>%s)|(?<chunk>(?<alias>(?:(?:" + WORD + "|"
             + QUOTED + ")\\.)*+)\\{chunk})|(?<name>" + QUOTED + ")|(?<word>" + WORD + ")|\\?\\?|.";
 
     private static final String POSTGRESQL_TEXT = "[Ee]" + ESCAPED + "|(?<tag>\\$(?:[\\p{L}_]\\w*+)?\\$).*?\\k<tag>|";
 
-    /** MySQL executes a comment that begins with an exclamation mark, so such a comment is not skipped. */
+    /** Matches the MySQL comments that can be skipped. Version comments, which begin with {@code !}, are executed. */
     private static final String MYSQL_BLANK = "--(?=[\\s\\p{Cntrl}]|\\z)[^\\n]*+|#[^\\n]*+|/\\*(?!M?!).*?\\*/";
 
     /**
-     * A word, name, text or sign of a statement.
+     * One token of a statement: a word, a quoted identifier, a string, a symbol, or the placeholder {@code {chunk}}.
      *
-     * @param text as it was written; of a {@code {chunk}}, with its alias
-     * @param start where it begins in the statement
-     * @param end where it ends. The first value of a list stands for the whole list, and ends with its last value
-     * @param group the number of the token that opens the parentheses around it; -1 if there are none
+     * @param text the token as written; for {@code {chunk}}, including its alias prefix
+     * @param start the offset at which the token begins in the statement
+     * @param end the offset at which the token ends. A comma-separated list of literals is one token, which has the
+     *     text of the first literal and ends after the last literal
+     * @param group the index of the opening parenthesis that encloses the token; -1 if there is none
      */
     public record Token(Kind kind, String text, int start, int end, int group) {
-        /** A {@code NAME} is quoted, and a {@code TEXT} is a string. */
+        /** The type of a token. {@code NAME} is a quoted identifier, and {@code TEXT} is a string literal. */
         public enum Kind {
             WORD,
             NAME,
@@ -47,17 +51,20 @@ public final class SqlTokenizer {
             CHUNK
         }
 
-        /** Whether it is this keyword or sign. */
+        /** Returns whether this token is the given keyword or symbol, ignoring case. */
         public boolean is(String word) {
             return (kind == Kind.WORD || kind == Kind.SIGN) && text.equalsIgnoreCase(word);
         }
 
-        /** What a {@code {chunk}} has before it: empty, or as in {@code o.}. */
+        /**
+         * Returns the alias prefix of a {@code {chunk}} placeholder, such as {@code o.} in {@code o.{chunk}}; can be
+         * empty.
+         */
         public String alias() {
             return text.substring(0, text.length() - Template.CHUNK.length());
         }
 
-        /** Whether it is a string or a number. */
+        /** Returns whether this token is a string literal or a number. */
         public boolean isValue() {
             return kind == Kind.TEXT || (kind == Kind.WORD && Character.isDigit(text.charAt(0)));
         }
@@ -67,10 +74,10 @@ public final class SqlTokenizer {
     private final Pattern token;
 
     /**
-     * A tokenizer for one kind of server.
+     * Creates a tokenizer with the quoting rules of one server.
      *
-     * @param hasEscapes whether a backslash in a string begins an escape
-     * @param hasQuotedTexts whether strings can be in double quotes
+     * @param hasEscapes whether a backslash in a string begins an escape sequence
+     * @param hasQuotedTexts whether double quotes enclose a string instead of an identifier
      */
     public SqlTokenizer(boolean isPostgres, boolean hasEscapes, boolean hasQuotedTexts) {
         this.isPostgres = isPostgres;
@@ -81,7 +88,9 @@ public final class SqlTokenizer {
                         : TOKEN.formatted(MYSQL_BLANK, hasQuotedTexts ? text + "|" + text.replace('\'', '"') : text));
     }
 
-    /** The tokenizer for a connection's {@code sql_mode} or {@code standard_conforming_strings}. */
+    /**
+     * Creates a tokenizer that follows a connection's {@code sql_mode} or {@code standard_conforming_strings} setting.
+     */
     public static SqlTokenizer of(Connection connection) throws SQLException {
         if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
             boolean hasEscapes =
@@ -93,9 +102,9 @@ public final class SqlTokenizer {
     }
 
     /**
-     * The words and signs of a statement, without blanks and comments.
+     * Splits a statement into tokens, dropping whitespace and comments.
      *
-     * @throws IllegalArgumentException if a text, a comment or a pair of parentheses does not end
+     * @throws IllegalArgumentException if a string, a comment or a parenthesis is not closed
      */
     public List<Token> tokens(String sql) {
         List<Token> tokens = new ArrayList<>();
@@ -120,7 +129,7 @@ public final class SqlTokenizer {
             }
             Token word = new Token(kind(next), text, next.start(), next.end(), group);
             if (isListed(tokens, word)) {
-                tokens.remove(tokens.size() - 1); // the comma
+                tokens.remove(tokens.size() - 1); // remove the comma between the two literals
                 Token first = tokens.remove(tokens.size() - 1);
                 tokens.add(new Token(first.kind(), first.text(), first.start(), word.end(), group));
             } else {
@@ -149,7 +158,7 @@ public final class SqlTokenizer {
                 .orElse(Token.Kind.SIGN);
     }
 
-    /** Block comments of PostgreSQL can be nested. */
+    /** Returns the offset after a PostgreSQL block comment, which can contain nested comments. */
     private static int endOfComment(String sql, int start) {
         int depth = 0;
         for (int at = start; at < sql.length() - 1; at++) {
@@ -167,7 +176,10 @@ public final class SqlTokenizer {
         throw new IllegalArgumentException("this comment does not end: " + sql.substring(start));
     }
 
-    /** Whether a value continues a list of values. One token stands for the list, which can have thousands. */
+    /**
+     * Returns whether a token continues a comma-separated list of literals. Such a list is merged into one token,
+     * because an {@code IN} list can have thousands of values.
+     */
     private static boolean isListed(List<Token> before, Token token) {
         int comma = before.size() - 1;
         return comma > 0

@@ -4,21 +4,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How many rows of one table a job has changed in one way.
+ * The number of rows that a job has deleted, updated or inserted in one table.
  *
  * <p>Immutable.
  *
- * @param table its name for people, without the backticks of MySQL
+ * @param table the table's name for messages, without MySQL's backticks
  */
 public record TableCount(String table, Action action, long rows) {
-    /** What has happened to the rows. */
+    /** The kind of change that was made to the counted rows. */
     public enum Action {
         DELETED,
         UPDATED,
         INSERTED
     }
 
-    /** Adds the counts of the same table and action, and keeps the order in which they first occur. */
+    /** Merges two lists of row counts by adding counts with the same table and action. The order is preserved. */
     public static List<TableCount> sum(List<TableCount> first, List<TableCount> second) {
         List<TableCount> sums = new ArrayList<>(first);
         for (TableCount count : second) {

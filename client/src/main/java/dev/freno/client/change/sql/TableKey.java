@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns by which a job addresses the rows of a table, and the SQL for rows that have certain keys or lie between
- * two keys. The server makes all comparisons, so its collations and types apply.
+ * The key by which a job addresses the rows of a table. Builds the SQL for lists and ranges of keys. The server makes
+ * all comparisons, so its collations and types apply.
  *
  * <p>The key is the primary key, or else a unique key whose columns are {@code NOT NULL}. For a table that has neither,
  * {@link #isUnique} is false, and the package {@code keyless} selects the rows of each chunk.
@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableKey {
     /**
-     * A column of a key.
+     * One column of a key, and how its values are read and bound.
      *
-     * @param name quoted where SQL needs that
-     * @param text the expression that reads the column, with {@code %s} for its name
-     * @param type the SQL type to which a parameter is cast; empty if it needs no cast
-     * @param sqlType the type in which parameters are sent, from {@link java.sql.Types}
-     * @param order the index's operators for {@code <}, {@code <=}, {@code >} and {@code =}, if they are not these
-     * @param isOrdered whether the index sorts the values in the order in which SQL compares them
-     * @param isWholeNumber whether the values are whole numbers
+     * @param name the column's name, quoted if necessary
+     * @param text the SQL expression that reads the column, with {@code %s} for the column's name
+     * @param type the SQL type to which a parameter is cast; empty if no cast is needed
+     * @param sqlType the JDBC type with which parameters are bound, from {@link java.sql.Types}
+     * @param order the index's own comparison operators, by the standard operator that each replaces; usually empty
+     * @param isOrdered whether the index sorts the values in the same order as SQL's comparison operators
+     * @param isWholeNumber whether the column has an integer type
      */
     public record Column(
             String name,
@@ -47,22 +47,22 @@ public final class TableKey {
             boolean isOrdered,
             boolean isWholeNumber) {
 
-        /** The same column with the prefix of a table's alias, such as {@code o.}. */
+        /** Returns this column qualified by a table's alias prefix, such as {@code o.}. */
         public Column of(String alias) {
             return named(alias + name);
         }
 
-        /** Another column whose values are read and sent in the same way. */
+        /** Returns a column with a different name, whose values are read and bound like those of this column. */
         public Column named(String otherName) {
             return new Column(otherName, text, type, sqlType, order, isOrdered, isWholeNumber);
         }
 
-        /** The expression that reads the column as a text. */
+        /** Returns the SQL expression that selects the column's value in a form that can be read as text. */
         public String read() {
             return text.formatted(name);
         }
 
-        /** The result of {@link #read} at a position of a row; null for {@code NULL}. */
+        /** Reads this column's value from a result set as text, with binary values in hex; null for {@code NULL}. */
         public @Nullable String value(ResultSet row, int position) throws SQLException {
             if (sqlType != Types.VARBINARY) {
                 return row.getString(position);
@@ -71,18 +71,21 @@ public final class TableKey {
             return bytes == null ? null : HexFormat.of().formatHex(bytes);
         }
 
-        /** The placeholder for a value of the column. */
+        /** Returns the {@code ?} placeholder for a value of this column, with a {@code CAST} if the type needs one. */
         String place() {
             return type.isEmpty() ? "?" : "CAST(? AS " + type + ")";
         }
 
-        /** Compares the column with a parameter, as in {@code id > ?}. */
+        /** Builds a comparison of this column with a parameter, such as {@code id > ?}. */
         String compared(String sign) {
             return name + " " + order.getOrDefault(sign, sign) + " " + place();
         }
     }
 
-    /** The primary key, then keys that allow keyset pagination, then short keys. Statistics play no part. */
+    /**
+     * Ranks the candidates for a table's key: the primary key first, then keys that support keyset pagination, then
+     * keys with fewer columns. Table statistics do not affect the choice.
+     */
     private static final Comparator<Index> PREFERRED = Comparator.comparing((Index index) -> !index.isPrimary())
             .thenComparing(index -> index.rangeParts().size() < index.parts().size())
             .thenComparingInt(index -> index.parts().size());
@@ -91,7 +94,7 @@ public final class TableKey {
 
     private final Dialect dialect;
 
-    /** As a statement names it, with quotes where they are needed. */
+    /** The name of the table, quoted for use in SQL. */
     private final String table;
 
     private final List<Column> columns;
@@ -105,9 +108,9 @@ public final class TableKey {
     }
 
     /**
-     * Looks up the key of a table.
+     * Looks up the best key of a table in the catalog.
      *
-     * @throws IllegalArgumentException if there is no such table, or if its primary key cannot be used
+     * @throws IllegalArgumentException if there is no such table, or if the table's primary key cannot be used
      */
     public static TableKey of(Connection connection, Dialect dialect, String table) throws SQLException {
         String quoted = dialect.quoted(connection, table);
@@ -125,7 +128,8 @@ public final class TableKey {
         if (names.isEmpty()) {
             throw new IllegalArgumentException("there is no table " + table + dialect.namesAdvice(table));
         }
-        // The checks of a statement need a column to find out which table a {chunk} belongs to.
+        // The table has no usable key. Keep one column anyway, which the validation of a statement uses to determine
+        // the table that a {chunk} placeholder refers to.
         Column any = new Column(names.get(0), "%s", "", Types.VARCHAR, Map.of(), false, false);
         return new TableKey(dialect, quoted, List.of(any), false);
     }
@@ -139,14 +143,14 @@ public final class TableKey {
     }
 
     /**
-     * The leading columns of an index of the same table, which need be neither unique nor {@code NOT NULL}. Its ranges
-     * leave out each row that has a {@code NULL} in one of the columns.
+     * Returns a non-unique key for the same table, made of the leading columns of an index. The columns may be
+     * nullable; ranges of the returned key exclude rows that have {@code NULL} in one of the columns.
      */
     public TableKey along(List<Column> indexColumns) {
         return new TableKey(dialect, table, indexColumns, false);
     }
 
-    /** The same key with the prefix of a table's alias, such as {@code o.}; the prefix can be empty. */
+    /** Returns this key with its columns qualified by an alias prefix, such as {@code o.}. The prefix can be empty. */
     public TableKey of(String alias) {
         return alias.isEmpty()
                 ? this
@@ -161,12 +165,12 @@ public final class TableKey {
         return columns;
     }
 
-    /** The key as a checkpoint records it, such as {@code tenant, id}. */
+    /** Returns the key's column names in the form that a checkpoint stores, such as {@code tenant, id}. */
     public String description() {
         return isUnique ? String.join(", ", names()) : NO_KEY;
     }
 
-    /** The key of the same table that has this {@link #description}; this key if the table no longer has that one. */
+    /** Returns the table's key with the columns that a checkpoint recorded, or this key if that key was dropped. */
     public TableKey orEarlier(Connection connection, String description) throws SQLException {
         if (description.equals(description())) {
             return this;
@@ -182,7 +186,7 @@ public final class TableKey {
                 .orElse(this);
     }
 
-    /** Whether the key identifies a row. */
+    /** Returns whether each value of the key identifies at most one row. */
     public boolean isUnique() {
         return isUnique;
     }
@@ -195,17 +199,17 @@ public final class TableKey {
         return columns.stream().map(Column::name).toList();
     }
 
-    /** Whether the key is one column with whole numbers. */
+    /** Returns whether the key consists of a single integer column. */
     public boolean isWholeNumber() {
         return columns.size() == 1 && columns.get(0).isWholeNumber();
     }
 
-    /** Whether keyset pagination works along the key. */
+    /** Returns whether the key supports keyset pagination, which is not the case for MySQL's {@code ENUM} columns. */
     public boolean isOrdered() {
         return columns.stream().allMatch(Column::isOrdered);
     }
 
-    /** The condition for these rows. */
+    /** Builds the SQL condition that selects the rows of a chunk. */
     public Condition condition(ChunkRows rows) {
         if (rows instanceof ChunkRows.Selected selected) {
             return selected.condition().apply("");
@@ -218,11 +222,11 @@ public final class TableKey {
     }
 
     /**
-     * The condition for rows after a key, or from the beginning, up to another one, which is included. Columns that are
-     * the same in both keys are compared alone: PostgreSQL estimates {@code (tenant, id) > (1, 5)} by the first column,
-     * and reads the index up to the next tenant.
+     * Builds the condition for the keys greater than {@code after} (null for no lower bound) and at most {@code upTo}.
+     * Leading columns that are equal in both keys are compared with {@code =}, because PostgreSQL estimates
+     * {@code (tenant, id) > (1, 5)} from the first column only, and reads the index up to the next tenant.
      *
-     * @param values gets what the condition compares with, in its order
+     * @param values receives the parameter values of the condition, in order
      */
     private String range(@Nullable Key after, Key upTo, List<Value> values) {
         int first = firstDifference(after, upTo);
@@ -268,10 +272,11 @@ public final class TableKey {
     }
 
     /**
-     * For example {@code (a, b) > (?, ?)} or {@code (a > ? OR (a = ? AND b > ?))}.
+     * Builds a comparison of several key columns, such as {@code (a, b) > (?, ?)} or
+     * {@code (a > ? OR (a = ? AND b > ?))}.
      *
-     * @param from the first column to compare
-     * @param before how all columns but the last one compare
+     * @param from the index of the first column to compare
+     * @param before the operator for all columns except the last
      */
     private String compared(int from, String before, String last, Key key, List<Value> values) {
         if (from == columns.size() - 1) {
@@ -289,10 +294,11 @@ public final class TableKey {
     }
 
     /**
-     * The range for a statement that changes rows. If a range of {@code (tenant, id)} spans two tenants, PostgreSQL
-     * expects all rows of both tenants, and scans the table. So the condition also lists the pieces of the range, which
-     * the index can look up. The row comparison still decides which rows are meant, because a collation can treat two
-     * different texts as equal; {@code IS TRUE} keeps the planner from using that comparison for the index.
+     * Builds the key range condition for a statement that changes rows. If a range of {@code (tenant, id)} spans two
+     * tenants, PostgreSQL estimates all rows of both tenants, and scans the table. So the condition also lists the
+     * sub-ranges, which the index can look up. The row comparison still decides which rows match, because a collation
+     * can treat two different strings as equal; {@code IS TRUE} keeps the planner from using the row comparison for the
+     * index.
      */
     private String chunk(@Nullable Key after, Key upTo, List<Value> values) {
         String range = range(after, upTo, values);
@@ -312,7 +318,7 @@ public final class TableKey {
                 + compared(i, "=", upTo, values) + " AND " + compared(i + 1, "<", "<=", upTo, values) + "))";
     }
 
-    /** Prepares a statement in which each {@code {chunk}} selects these rows. */
+    /** Prepares a statement, replacing each {@code {chunk}} placeholder by the condition for the given rows. */
     public PreparedStatement prepare(Connection connection, String prefix, Template statement, ChunkRows rows)
             throws SQLException {
         List<Value> values = new ArrayList<>();
@@ -328,17 +334,19 @@ public final class TableKey {
         return Sql.prepare(connection, prefix + sql + limit, values.toArray());
     }
 
-    /** The select list that reads the key of a row, as {@link #key} expects it. */
+    /** Returns the {@code SELECT} list that reads the key columns, in the form that {@link #key} parses. */
     public String read() {
         return list(columns, Column::read);
     }
 
-    /** The key of a row whose first columns are {@link #read}. */
+    /** Reads a row's key from a result set whose {@code SELECT} list begins with the key columns from {@link #read}. */
     public Key key(ResultSet row) throws SQLException {
         return Objects.requireNonNull(readValues(row, 1, columns), "a key contains no NULL");
     }
 
-    /** The values of some columns, beginning at a position of a row; null if one of them is {@code NULL}. */
+    /**
+     * Reads consecutive columns of a result set as a key, starting at a column index; null if a value is {@code NULL}.
+     */
     public static @Nullable Key readValues(ResultSet row, int position, List<Column> columns) throws SQLException {
         List<String> parts = new ArrayList<>();
         for (Column column : columns) {
@@ -351,7 +359,7 @@ public final class TableKey {
         return new Key(parts);
     }
 
-    /** The key of the last row; null if the table is empty. */
+    /** Queries the highest key in the table; null if the table is empty. */
     public @Nullable Key last(Connection connection) throws SQLException {
         return first(
                 connection,
@@ -361,13 +369,14 @@ public final class TableKey {
     }
 
     /**
-     * The key that is so many rows after another one, or after the beginning.
+     * Queries the key that lies the given number of rows after the key {@code after}, or after the start of the table.
      *
-     * @return null if there are fewer rows up to the end
+     * @return null if fewer rows remain up to the key {@code end}
      */
     public @Nullable Key next(Connection connection, @Nullable Key after, Key end, int rows) throws SQLException {
         List<Value> values = new ArrayList<>();
-        // Without the table's name, PostgreSQL sorts by the text of that name in the result.
+        // Qualify the ORDER BY columns. Otherwise PostgreSQL sorts by the result column of the same name, which is cast
+        // to text.
         return first(
                 connection,
                 "WHERE " + range(after, end, values) + " ORDER BY " + list(of("k.").columns, Column::name)
@@ -383,7 +392,7 @@ public final class TableKey {
         }
     }
 
-    /** How many of these rows there are. */
+    /** Counts the rows that currently exist in a chunk. */
     public long count(Connection connection, ChunkRows rows) throws SQLException {
         Condition condition = condition(rows);
         return Long.parseLong(Sql.text(
@@ -392,7 +401,7 @@ public final class TableKey {
                 condition.values().toArray()));
     }
 
-    /** How many rows the table has by the database's estimate; 0 if it has none. */
+    /** Returns the table's row count according to the server's statistics; 0 if there are no statistics. */
     public long estimatedRows(Connection connection) throws SQLException {
         return dialect.estimatedRows(connection, table);
     }

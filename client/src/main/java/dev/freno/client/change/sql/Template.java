@@ -13,9 +13,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A tokenized statement, in which {@code {chunk}} can stand for the condition that limits it to the rows of one chunk.
- * Within a string, a quoted name or a comment, {@code {chunk}} is ordinary text. A position is an index of {@link
- * #tokens}.
+ * A tokenized SQL statement, which can contain the placeholder {@code {chunk}} for the condition that limits the
+ * statement to one chunk. Inside a string, a quoted identifier or a comment, {@code {chunk}} is ordinary text. All
+ * positions are indexes into {@link #tokens}.
  *
  * <p>Immutable.
  */
@@ -25,11 +25,13 @@ public final class Template {
     private static final Set<String> VERBS = Set.of("SELECT", "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
     private static final Set<String> BEFORE_TABLES = Set.of("FROM", "JOIN", "STRAIGHT_JOIN", "USING", "UPDATE", "INTO");
 
-    /** A comma belongs to the last of these words before it. */
+    /** The keywords that begin a clause. The nearest such keyword before a comma determines the comma's clause. */
     private static final Set<String> CLAUSES =
             Set.of("FROM", "JOIN", "USING", "UPDATE", "SELECT", "SET", "WHERE", "BY", "LIMIT", "RETURNING");
 
-    /** An {@code UPDATE} behind one of these is a part of another query. */
+    /**
+     * After these keywords, {@code UPDATE} does not begin a new query, as in {@code FOR UPDATE} or {@code DO UPDATE}.
+     */
     private static final Set<String> BEFORE_CHANGE = Set.of("FOR", "KEY", "DO", "THEN");
 
     private static final Set<String> AFTER_SET = Set.of("FROM", "WHERE", "ORDER", "LIMIT", "RETURNING", "WHEN");
@@ -47,21 +49,22 @@ public final class Template {
     /**
      * Tokenizes a statement with the quoting rules of this connection.
      *
-     * @throws IllegalArgumentException if a string, a comment or a pair of parentheses does not end
+     * @throws IllegalArgumentException if a string, a comment or a parenthesis is not closed
      */
     public static Template of(Connection connection, String sql) throws SQLException {
         return new Template(SqlTokenizer.of(connection), sql);
     }
 
-    /** Another statement for the same server. */
+    /** Tokenizes another statement with the same quoting rules as this statement. */
     public Template of(String other) {
         return new Template(syntax, other);
     }
 
     /**
-     * A condition that can be put between parentheses, whatever it ends with.
+     * Validates a user's {@code WHERE} condition, and returns text that is safe to enclose in parentheses, even if the
+     * condition ends with a line comment.
      *
-     * @throws IllegalArgumentException if it is more than a condition, or has a {@code {chunk}}
+     * @throws IllegalArgumentException if the text is empty, or contains a semicolon or a {@code {chunk}} placeholder
      */
     public static String condition(Connection connection, String where) throws SQLException {
         Template condition = of(connection, where);
@@ -79,7 +82,7 @@ public final class Template {
         return condition.with(alias -> "") + (endsWithComment ? "\n" : "");
     }
 
-    /** The positions of {@code {chunk}}. */
+    /** Returns the token indexes of all {@code {chunk}} placeholders in the statement. */
     public List<Integer> chunks() {
         return IntStream.range(0, tokens.size())
                 .filter(i -> tokens.get(i).kind() == Token.Kind.CHUNK)
@@ -88,16 +91,16 @@ public final class Template {
     }
 
     /**
-     * The SQL for a prepared statement.
+     * Returns the SQL for a prepared statement, with each {@code {chunk}} placeholder replaced by a condition.
      *
-     * @param condition gets the prefix of a {@code {chunk}}, such as {@code o.} or an empty one, and returns the
-     *     condition that replaces it, in which question marks are parameters
+     * @param condition receives the placeholder's alias prefix, such as {@code o.} or an empty string, and returns the
+     *     condition, which may contain {@code ?} parameters
      */
     public String with(Function<String, String> condition) {
         StringBuilder result = new StringBuilder();
         int at = 0;
         for (Token token : tokens) {
-            // The driver replaces a question mark by a value, and two by an operator with one.
+            // Escape PostgreSQL's ? operator as ??, so that the JDBC driver does not treat the operator as a parameter.
             boolean isOperator = syntax.isPostgres && token.is("?");
             if (token.kind() == Token.Kind.CHUNK || isOperator) {
                 result.append(sql, at, token.start()).append(isOperator ? "??" : condition.apply(token.alias()));
@@ -107,7 +110,7 @@ public final class Template {
         return result.append(sql.substring(at)).toString();
     }
 
-    /** The statements of a text that has several. */
+    /** Splits this text at semicolons into separate statements, dropping empty statements. */
     public List<Template> parts() {
         List<Template> parts = new ArrayList<>();
         int start = 0;
@@ -119,7 +122,10 @@ public final class Template {
         return parts.stream().filter(part -> !part.tokens.isEmpty()).toList();
     }
 
-    /** The position of the next of these keywords within one pair of parentheses; else the number of tokens. */
+    /**
+     * Returns the index of the next of these keywords directly inside the parentheses that open at token {@code group}.
+     * Returns the number of tokens if there is no such keyword.
+     */
     public int find(int from, int group, Set<String> words) {
         return IntStream.range(Math.max(0, from), tokens.size())
                 .filter(i -> tokens.get(i).group() == group && isKeyword(i, words))
@@ -127,12 +133,14 @@ public final class Template {
                 .orElse(tokens.size());
     }
 
-    /** The position of the next of these keywords outside of all parentheses; else the number of tokens. */
+    /** Returns the index of the next of these keywords outside of all parentheses, or else the number of tokens. */
     public int find(int from, String... words) {
         return find(from, -1, Set.of(words));
     }
 
-    /** Whether a token is one of these keywords. The words of {@code IS DISTINCT FROM} do not count as keywords. */
+    /**
+     * Returns whether a token is one of these keywords. The words in {@code IS DISTINCT FROM} do not count as keywords.
+     */
     public boolean isKeyword(int i, Set<String> words) {
         return i >= 0
                 && i < tokens.size()
@@ -144,7 +152,7 @@ public final class Template {
                 && !(is(i, "DISTINCT") && is(i + 1, "FROM"));
     }
 
-    /** Whether the statement has one of these keywords, even in a subquery. */
+    /** Returns whether the statement contains one of these keywords anywhere, including in subqueries. */
     public boolean has(Set<String> words) {
         return IntStream.range(0, tokens.size()).anyMatch(i -> isKeyword(i, words));
     }
@@ -153,7 +161,7 @@ public final class Template {
         return i >= 0 && i < tokens.size() && tokens.get(i).is(word);
     }
 
-    /** The parts of the full name that begins here, without quotes; empty if there is none. */
+    /** Returns the unquoted parts of the qualified name that begins at a token; empty if no name begins there. */
     public List<String> name(int from) {
         List<String> name = new ArrayList<>();
         for (int i = from; i >= 0 && i < tokens.size() && (i == from || is(i - 1, ".")); i += 2) {
@@ -168,7 +176,7 @@ public final class Template {
         return name;
     }
 
-    /** The text of a range of tokens, whose end is not included. */
+    /** Returns the original SQL text of a range of tokens. The end of the range is exclusive. */
     public String text(int from, int to) {
         return from >= to
                 ? ""
@@ -179,7 +187,7 @@ public final class Template {
         return syntax.isPostgres;
     }
 
-    /** The position of the parenthesis that closes the one at this position. */
+    /** Returns the token index of the closing parenthesis that matches an opening parenthesis. */
     public int closing(int open) {
         int close = open + 1;
         while (tokens.get(close).group() >= open) {
@@ -188,7 +196,7 @@ public final class Template {
         return close;
     }
 
-    /** The statement with a range of tokens replaced. The tokens before the range keep their positions. */
+    /** Returns the statement's text with a range of tokens replaced. Earlier tokens keep their indexes. */
     public String replace(int from, int to, String replacement) {
         String before = from == 0 ? "" : sql.substring(0, tokens.get(from - 1).end());
         String after = to == tokens.size() ? "" : sql.substring(tokens.get(to).start());
@@ -201,13 +209,14 @@ public final class Template {
         return left + (needsNoSpace ? "" : " ") + right;
     }
 
-    /** The same statement without comments, and with one space for each gap between its tokens. */
+    /** Returns this statement without comments, and with each run of whitespace collapsed to one space. */
     public Template compact() {
         StringBuilder compact = new StringBuilder();
         for (int i = 0; i < tokens.size(); i++) {
             Token token = tokens.get(i);
             if (i > 0 && tokens.get(i - 1).end() < token.start()) {
-                // PostgreSQL concatenates two strings only if a line ends between them.
+                // Keep a line break between adjacent string literals, because PostgreSQL concatenates them only across
+                // lines.
                 boolean continuesString =
                         token.kind() == Token.Kind.TEXT && tokens.get(i - 1).kind() == Token.Kind.TEXT;
                 compact.append(continuesString ? '\n' : ' ');
@@ -217,7 +226,7 @@ public final class Template {
         return of(compact.toString());
     }
 
-    /** The tokens of a range in a form that can be compared: without spaces, and with bare words in upper case. */
+    /** Normalizes a range of tokens for comparison: without whitespace, and with unquoted words in upper case. */
     public List<String> words(int from, int to) {
         return IntStream.range(from, to)
                 .mapToObj(i -> tokens.get(i).kind() == Token.Kind.WORD
@@ -227,7 +236,7 @@ public final class Template {
                 .toList();
     }
 
-    /** A name of one part without its quotes. */
+    /** Removes the quotes from a single identifier. */
     public String unquoted(String name) {
         List<String> parts = of(name).name(0);
         return parts.isEmpty() ? name : parts.get(0);
@@ -236,11 +245,11 @@ public final class Template {
     /**
      * A reference to a table in a statement.
      *
-     * @param table the name as it is written
-     * @param at the position of the name
-     * @param query the position of the verb of its query
-     * @param name the last part of the name, without quotes
-     * @param next the word after the name, which is the alias if there is one
+     * @param table the table's name as written
+     * @param at the token index of the name
+     * @param query the token index of the keyword, such as {@code SELECT}, that begins the query with this reference
+     * @param name the unqualified name of the table, without quotes
+     * @param next the word after the table's name, which is the alias if the table has one
      */
     public record Use(String table, int at, int query, String name, String next) {}
 
@@ -289,13 +298,16 @@ public final class Template {
         return tokens.get(i).group() == group;
     }
 
-    /** Whether a query begins here, as opposed to {@code FOR UPDATE} or the function {@code REPLACE}. */
+    /**
+     * Returns whether a token is a keyword that begins a query, such as {@code SELECT} or {@code UPDATE}. The
+     * {@code UPDATE} in {@code FOR UPDATE} and the function {@code REPLACE()} do not count.
+     */
     public boolean isVerb(int i) {
         boolean isFunction = is(i + 1, "(") && !is(i, "SELECT");
         return isKeyword(i, VERBS) && !isFunction && !isKeyword(i - 1, BEFORE_CHANGE);
     }
 
-    /** The position of the verb of the innermost query that contains a token; -1 if there is none. */
+    /** Returns the index of the keyword that begins the innermost query around a token; -1 if there is none. */
     public int query(int word) {
         int group = tokens.get(word).group();
         for (int i = word - 1; i >= 0; i--) {
@@ -308,7 +320,10 @@ public final class Template {
         return -1;
     }
 
-    /** The table with this name or alias in the innermost query that has one; without a name, all of its tables. */
+    /**
+     * Resolves a table name or alias that is used at a token, searching from the innermost query outwards. For an empty
+     * name, returns all tables of the innermost query that has any.
+     */
     public List<Use> named(int word, String name) {
         List<Use> tables = tables();
         for (int query = query(word); query >= 0; query = query(query)) {
@@ -324,7 +339,10 @@ public final class Template {
         return List.of();
     }
 
-    /** The tables whose rows are changed or deleted. What an {@code INSERT} adds does not count. */
+    /**
+     * Returns the tables in which the statement updates or deletes rows. The target of an {@code INSERT} is not
+     * included.
+     */
     public Set<Use> changed() {
         Set<Use> changed = new LinkedHashSet<>();
         for (Use first : tables()) {
@@ -349,7 +367,7 @@ public final class Template {
         return changed;
     }
 
-    /** The positions of the columns that a {@code SET} assigns. */
+    /** Returns the token indexes of the columns that are assigned in a {@code SET} clause. */
     public List<Integer> assigned() {
         List<Integer> assigned = new ArrayList<>();
         for (int set = 1; set < tokens.size(); set++) {

@@ -6,12 +6,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of a job, and the transactions on it. Between two steps of the job, no transaction is open.
+ * Holds a job's database connection, and runs transactions on that connection. No transaction stays open between two
+ * steps of the job.
  *
- * <p>Confined to a thread.
+ * <p>Not thread-safe.
  */
 public final class Transactions {
-    /** The class of SQLSTATEs with which a server reports that it has rolled the transaction back. */
+    /** The SQLSTATE class with which a server reports that it has rolled back the transaction. */
     private static final String ROLLED_BACK = "40";
 
     private final Sessions sessions;
@@ -20,7 +21,7 @@ public final class Transactions {
     private boolean isClockStopped;
     private boolean isCommitInDoubt;
 
-    /** Statements that are executed in one transaction. */
+    /** A callback that executes statements within one transaction. */
     @FunctionalInterface
     public interface Work<T extends @Nullable Object> {
         T run(Connection connection) throws SQLException;
@@ -34,7 +35,7 @@ public final class Transactions {
         return connection != null;
     }
 
-    /** Opens a connection in autocommit mode: some pools hand out connections on which a query begins a transaction. */
+    /** Opens a connection and turns auto-commit on, because some pools return connections with auto-commit off. */
     public void connect() throws SQLException {
         Connection opened = sessions.open();
         connection = opened;
@@ -51,7 +52,7 @@ public final class Transactions {
         return Objects.requireNonNull(dialect, "the job has been connected");
     }
 
-    /** Runs statements that write nothing. On MySQL, a later transaction then reads from a new snapshot. */
+    /** Runs read-only statements in a transaction, and rolls back, so that MySQL does not keep the old snapshot. */
     public <T extends @Nullable Object> T read(Sessions.Purpose purpose, Work<T> work) throws SQLException {
         begin(purpose, false);
         T result = work.run(connection());
@@ -60,9 +61,10 @@ public final class Transactions {
     }
 
     /**
-     * Runs statements and commits them. After an exception, the caller rolls back or closes the connection.
+     * Runs statements in a transaction, and commits. After an exception, the caller must roll back or close the
+     * connection.
      *
-     * @param needsOneSnapshot whether all statements must see the same rows and the same time
+     * @param needsOneSnapshot whether all statements must see the same snapshot and the same {@code NOW()}
      */
     public <T extends @Nullable Object> T write(boolean needsOneSnapshot, Work<T> work) throws SQLException {
         begin(Sessions.Purpose.CHANGE, needsOneSnapshot);
@@ -77,7 +79,7 @@ public final class Transactions {
         return result;
     }
 
-    /** Begins a transaction that the caller ends with {@link #rollback}. */
+    /** Begins a transaction, which the caller must end with {@link #rollback}. */
     public void begin(Sessions.Purpose purpose, boolean needsOneSnapshot) throws SQLException {
         connection().setAutoCommit(false);
         if (needsOneSnapshot) {
@@ -90,7 +92,7 @@ public final class Transactions {
         }
     }
 
-    /** Gives the next statements of the open transaction the time limits of this purpose. */
+    /** Applies the timeouts for the given purpose to the remaining statements of the open transaction. */
     public void limitFor(Sessions.Purpose purpose) throws SQLException {
         sessions.begin(connection(), purpose);
     }
@@ -107,12 +109,15 @@ public final class Transactions {
         }
     }
 
-    /** Whether the last commit failed in a way that leaves open whether the server has done it. */
+    /**
+     * Returns whether the last {@code COMMIT} failed with an unknown outcome, for example because the connection was
+     * lost.
+     */
     public boolean isCommitInDoubt() {
         return isCommitInDoubt;
     }
 
-    /** Rolls back what is open, and closes the connection. A connection that is already lost is no error. */
+    /** Rolls back any open transaction, and closes the connection. Ignores errors from an already broken connection. */
     public void disconnect() {
         Connection open = connection;
         if (open == null) {

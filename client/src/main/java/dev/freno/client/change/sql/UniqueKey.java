@@ -5,16 +5,19 @@ import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
 
-/** Finds the columns that identify a row, also in the tables of a join, along which no job is split. */
+/** Finds the unique keys of any table, including joined tables by which a job is not split into chunks. */
 public final class UniqueKey {
     private UniqueKey() {}
 
-    /** The quoted columns of the primary key, or else of a unique key without NULLs; empty if there is neither. */
+    /**
+     * Returns the quoted columns of the primary key, or else of a unique {@code NOT NULL} key; empty if there is
+     * neither.
+     */
     public static List<String> columns(Connection connection, Dialect dialect, String table) throws SQLException {
         return all(connection, dialect, table).stream().findFirst().orElse(List.of());
     }
 
-    /** The same for all such keys of a table, the primary key first. */
+    /** Returns the quoted columns of each unique {@code NOT NULL} key of a table, with the primary key first. */
     public static List<List<String>> all(Connection connection, Dialect dialect, String table) throws SQLException {
         String quoted = table.isEmpty() ? "" : dialect.quoted(connection, table);
         List<Index> indexes = quoted.isEmpty() ? List.of() : Index.readAll(connection, dialect, quoted);

@@ -20,7 +20,8 @@ public sealed interface CommandResult {
     record Busy(String why) implements CommandResult {}
 
     /**
-     * The storage of the rules failed before the commit was sent. The rules are unchanged, and the client may retry.
+     * The command failed before its commit was sent, for example because the MySQL backend is unreachable. The rules
+     * are unchanged, and the client may retry.
      *
      * @param why the reason, for the client that sent the command
      */

@@ -35,14 +35,17 @@ public interface Group extends AutoCloseable {
     List<Member> members();
 
     /**
-     * Queries the state of every member, and blocks for at most three seconds. Returns null if this kind of group does
-     * not support such queries.
+     * Queries every freno node of the group for its raft state, and blocks for at most three seconds. Returns null if
+     * the group does not use raft.
      */
     default @Nullable GroupReport look() {
         return null;
     }
 
-    /** Returns warnings for the operator about this node's group membership, without final periods. Never blocks. */
+    /**
+     * Returns warnings for the operator about this node's group, such as forced leadership. Each is a sentence without
+     * a final period. Never blocks.
+     */
     default List<String> warnings() {
         return status().forced()
                 ? List.of("Leadership of this node is forced: it answers as leader, and takes no commands")

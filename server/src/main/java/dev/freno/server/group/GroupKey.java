@@ -23,7 +23,10 @@ public final class GroupKey {
 
     private final Mac mac;
 
-    /** The kinds of signed data. Each kind has its own key, so a signature is never valid for another kind. */
+    /**
+     * The kinds of data that nodes sign. Each kind has its own key, so that the signature of a request, for example, is
+     * never valid for a response.
+     */
     public enum Purpose {
         RAFT_CERTIFICATE,
         /** An HTTP request that one node forwards to another. */

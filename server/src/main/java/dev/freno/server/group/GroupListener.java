@@ -11,7 +11,10 @@ public interface GroupListener {
     /** Called when this node gains or loses leadership. */
     void leadershipChanged(boolean leading);
 
-    /** Called when the rules have changed through a command, a snapshot or another node. */
+    /**
+     * Called when the rules (throttles, skipped hosts, exemptions) have changed, whether through a command, a raft
+     * snapshot or another node.
+     */
     void rulesChanged(Rules rules);
 
     /**

@@ -25,7 +25,10 @@ public final class LeaderLease {
         return nowNanos < until && nowNanos >= notBeforeNanos;
     }
 
-    /** Returns the lease's current epoch. Read it before requesting a renewal, and pass it to {@link #confirm}. */
+    /**
+     * Returns the lease's epoch, a counter that increases whenever the lease is shortened or ended. Read it before
+     * requesting a renewal and pass it to {@link #confirm}, so that an outdated renewal is ignored.
+     */
     public synchronized int epoch() {
         return epoch;
     }
@@ -54,13 +57,16 @@ public final class LeaderLease {
         }
     }
 
-    /** Shortens the lease to the given time, and invalidates renewals in flight. {@link #BEFORE_ALL} expires it now. */
+    /**
+     * Shortens the leader lease to the given time, and invalidates the renewals that are in flight. Pass
+     * {@link #BEFORE_ALL} to expire the lease immediately.
+     */
     public synchronized void limit(long untilNanos) {
         epoch++;
         validUntilNanos = Math.min(validUntilNanos, untilNanos);
     }
 
-    /** Ends the lease immediately. Renewals are ignored until the next {@link #begin}. */
+    /** Ends the leader lease immediately. Renewals are ignored until the next {@link #begin}. */
     public synchronized void end() {
         limit(BEFORE_ALL);
         begun = false;

@@ -22,7 +22,7 @@ public record Member(
         @Nullable Long entriesBehind,
         @Nullable Duration sinceAnswer,
         PeerAbout about) {
-    /** Creates a member whose freno version and clock offset are unknown. */
+    /** Creates the status of a group member whose freno version and clock offset are unknown. */
     public Member(
             String name,
             @Nullable InstanceKey http,

@@ -32,7 +32,7 @@ public final class MemoryGroup implements Group {
         this.expiry = new Worker("freno-rules", moments);
     }
 
-    /** Starts the group, and notifies the listener that this node is the leader. */
+    /** Starts the group of a single node, and notifies the listener that this node is the leader. */
     public static MemoryGroup open(String name, GroupListener listener, Moments moments) {
         MemoryGroup group = new MemoryGroup(name, listener, moments);
         listener.leadershipChanged(true);

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * comes from a member, or that a response is a member's reply to exactly that request. During secret rotation there are
  * two secrets: messages are signed with both, and either signature is accepted.
  *
- * <p>A proof is printable ASCII. A request's proof is its {@link Stamp} followed by one signature per secret; a
- * response's proof is only the signatures. Without a secret, a request's proof is unpredictable, so an attacker cannot
- * record a matching response in advance.
+ * <p>The value of the signature header is called a proof, and is printable ASCII. A request's proof is its
+ * {@link Stamp} followed by one signature per secret; a response's proof is only the signatures. An attacker who lacks
+ * the secret cannot predict a request's proof, and so cannot record a matching response in advance.
  *
  * <p>Thread-safe.
  */
@@ -86,7 +86,10 @@ public final class NodeProofs {
     public record Stamp(long epochMillis, String name) {
         private static final char COLON = ':';
 
-        /** Parses a stamp. Call this only after verifying the signature, because the format is not validated. */
+        /**
+         * Parses the signing time and nonce of a forwarded request. Call this only after verifying the signature,
+         * because the format is not validated.
+         */
         static Stamp parse(String text) {
             int end = text.indexOf(COLON);
             return new Stamp(Long.parseLong(text, 0, end, 10), text.substring(end + 1));
@@ -111,13 +114,19 @@ public final class NodeProofs {
         return secrets.stream().map(secret -> new GroupKey(secret, purpose)).toList();
     }
 
-    /** Signs an outgoing request. Each call returns a different proof, because it contains a new nonce. */
+    /**
+     * Signs a request to another node, and returns the value of its signature header. Each call returns a different
+     * value, because the value contains a new nonce.
+     */
     public synchronized String ofRequest(Request request, long epochMillis) {
         String stamp = new Stamp(epochMillis, noncePrefix + '.' + count++).toString();
         return stamp + SEPARATOR + sign(requests, request.signedFields(stamp));
     }
 
-    /** Verifies a request's proof, and returns its signing time and nonce; null if the proof is invalid. */
+    /**
+     * Verifies the signature header of a forwarded request. Returns the request's signing time and nonce, or null if
+     * the signature is invalid.
+     */
     public synchronized @Nullable Stamp stampOf(Request request, String proof) {
         int end = proof.indexOf(SEPARATOR);
         if (end < 0) {

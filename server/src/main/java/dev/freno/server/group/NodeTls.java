@@ -22,7 +22,8 @@ public final class NodeTls {
     private NodeTls() {}
 
     /**
-     * Returns client options for requests whose responses can allow writes, so that the peer must be authenticated.
+     * Returns the HTTP client options for requests to other nodes whose responses can allow a job to write, such as
+     * forwarded checks. The other node must therefore be authenticated, by its certificate or by its signature.
      *
      * @param own this node's TLS settings for HTTP; null for plain HTTP
      * @param proven whether responses are signed with the group secret; if so, any server certificate is accepted
@@ -40,8 +41,8 @@ public final class NodeTls {
     }
 
     /**
-     * Returns client options that accept any certificate, for requests whose forged response could at worst stop jobs.
-     * TLS is used only for {@code https} URLs.
+     * Returns HTTP client options that accept any server certificate. Use them only if a forged response could at worst
+     * stop jobs, but never allow a write. TLS is used only for {@code https} URLs.
      */
     public static HttpClientOptions unverified(@Nullable WebTls own) {
         return withClientCertificate(own).setTrustAll(true).setVerifyHost(false);

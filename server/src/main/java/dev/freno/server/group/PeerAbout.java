@@ -21,7 +21,8 @@ public record PeerAbout(@Nullable String version, @Nullable Duration clockAhead,
     private static final Pattern ANSWER = Pattern.compile("([0-9]{1,18}) (true|false) ([!-~]{1,100})");
 
     /**
-     * Formats this node's time, forced leadership and version as the reply to an {@code about} query on the raft port.
+     * Formats this node's current time, its version and whether its leadership is forced, as the reply to an
+     * {@code about} query that another node sends to the raft port.
      */
     public static String formatReply(long nowMillis, boolean forced) {
         return nowMillis + " " + forced + " " + OWN_VERSION;

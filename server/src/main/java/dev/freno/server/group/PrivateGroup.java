@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The group of a node that is embedded in a single job's process. The node is always the leader, and has no rules
- * because no client can reach it. Immutable.
+ * The group of a freno node that runs inside the process of a single bulk job. The node is always the leader, and has
+ * no rules because no operator can reach it. Immutable.
  */
 public final class PrivateGroup implements Group {
     private static final String NAME = "private";

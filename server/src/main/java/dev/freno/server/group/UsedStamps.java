@@ -17,7 +17,10 @@ public final class UsedStamps {
     /** The maximum age of a signed request, which is also the tolerated clock difference between nodes. */
     public static final Duration MAX_AGE = Duration.ofSeconds(10);
 
-    /** The maximum number of remembered request stamps. Further requests are rejected until old stamps expire. */
+    /**
+     * The maximum number of signed requests that are remembered to detect replays. Further requests are rejected until
+     * old entries expire.
+     */
     static final int MAX = 50_000;
 
     private static final Duration KEPT = MAX_AGE.multipliedBy(2);
@@ -30,20 +33,21 @@ public final class UsedStamps {
         since = now;
     }
 
-    /** The result of checking a request's stamp for replay. */
+    /** The result of checking whether a signed request is a replay of an earlier one. */
     public enum Verdict {
-        /** The stamp was valid, and is now recorded as used. */
+        /** The request is recent and has not been seen before. Its nonce is now recorded as used. */
         TAKEN,
-        /** The stamp's time is too far from this node's clock, or is before this node's start. */
+        /** The request's signing time is too far from this node's clock, or is before this node's start. */
         OTHER_TIME,
-        /** The stamp was used before, or the replay cache is full. */
+        /** The request's nonce was used before, or the replay cache is full. */
         USED
     }
 
     public synchronized Verdict use(NodeProofs.Stamp stamp, Moment now) {
         evictOldStamps(now.nanos());
         boolean isNow = Math.abs(now.epochMillis() - stamp.epochMillis()) <= MAX_AGE.toMillis();
-        // Compute the start time from the monotonic clock, because the wall clock may have been set since.
+        // Compute this node's start time from the monotonic clock, because the wall clock may have been adjusted since
+        // the start.
         if (!isNow || stamp.epochMillis() < now.epochMillisOf(since.nanos())) {
             return Verdict.OTHER_TIME;
         }

@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
  * all callers share one backoff period. Thread-safe.
  */
 final class Backend {
-    /** The size limit of a query result: enough for the maximum number of rules with the longest names. */
+    /**
+     * The size limit of a query result from the MySQL backend, in bytes. It is enough for the maximum number of rules
+     * with the longest names.
+     */
     private static final int MAX_ANSWER_BYTES = 32 << 20;
 
     /**
@@ -98,8 +101,8 @@ final class Backend {
     }
 
     /**
-     * Starts a connection attempt, or rethrows the last login failure during its backoff period. After that period one
-     * caller may try again, while the others keep getting the last failure.
+     * Starts an attempt to connect to the MySQL backend, or rethrows the last login failure during its backoff period.
+     * After that period one caller may try again, while the others keep getting the last failure.
      */
     private synchronized long beginAttempt() throws SQLException {
         long now = nowNanos();

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * reconnects.
  */
 final class BackendConnection {
-    /** A connection that was used this recently is not validated again, which saves a ping between commands. */
+    /**
+     * A connection to the MySQL backend that was used within this time is not validated again, which saves a ping
+     * between consecutive commands.
+     */
     private static final long SKIP_VALIDATION_NANOS = Duration.ofMillis(400).toNanos();
 
     private final Backend backend;

@@ -54,7 +54,10 @@ final class BackendErrors {
 
     private final String failureMessage;
     private final String consequence;
-    /** Tracks the current outage. A change in whether the error needs an operator counts as a new outage. */
+    /**
+     * Tracks the current outage of the MySQL backend, so that it is logged once. If a transient error turns into one
+     * that an operator must fix, or the reverse, that counts as a new outage.
+     */
     private final Outage outage = new Outage();
 
     /**

@@ -12,7 +12,10 @@ import java.util.Map;
 
 /** Reads the state of a group from the tables of its MySQL backend, without joining the group. Not thread-safe. */
 public final class BackendInspection {
-    /** The timeout of each inspection step. It is generous because the first query of a freshly started JVM is slow. */
+    /**
+     * The timeout for inspecting one table of the MySQL backend. It is generous because the first query of a freshly
+     * started JVM is slow.
+     */
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private static final int MAX_ROWS = 1000;

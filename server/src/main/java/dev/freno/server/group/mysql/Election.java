@@ -14,13 +14,13 @@ import org.slf4j.LoggerFactory;
  * Acquires and renews the leader lease, a row of {@code service_election}. Runs on one dedicated thread; other threads
  * only read its published state, such as {@link #view}.
  *
- * <p>Two nodes never claim leadership at once. A claim ends {@link #CLAIM} after the last confirmed renewal was
- * <em>sent</em>, on the holder's own clock. Another node takes the row only after seeing it unchanged for
- * {@link LeaseTable#LEASE} on its own clock, and only with an UPDATE that matches the row as it was seen. That wait
- * starts after the renewal, or in the same second of the backend. This leaves a margin of one second, and a jump of the
- * backend's clock can only delay the takeover. A released row can be taken at once, because its holder has ended its
- * claim. A newly inserted row is held for a full lease before leadership is claimed, because somebody may have deleted
- * the row of an active leader.
+ * <p>Two nodes never claim leadership at once. A node's claim to leadership ends {@link #CLAIM} after the last
+ * confirmed renewal was <em>sent</em>, on the holder's own clock. Another node takes the row only after seeing it
+ * unchanged for {@link LeaseTable#LEASE} on its own clock, and only with an UPDATE that matches the row as it was seen.
+ * That wait starts after the renewal was written or, because {@code last_seen_active} holds whole seconds, within the
+ * same second. This leaves a margin of one second, and a jump of the backend's clock can only delay the takeover. A
+ * released row can be taken at once, because its holder has ended its claim. A newly inserted row is held for a full
+ * lease before leadership is claimed, because the row of an active leader may have been deleted.
  *
  * <p>A row with this node's name proves nothing by itself: an earlier process, a frozen process, or another process
  * with the same name may have written it. The row counts as this process's lease only if the response arrives while the
@@ -78,7 +78,7 @@ final class Election {
     }
 
     /**
-     * Creates the election without contacting the backend.
+     * Creates this node's part in the leader election, without contacting the MySQL backend.
      *
      * @param readRules reloads the rules and notifies the listener on other threads, and yields whether that succeeded;
      *     must succeed before each new claim of leadership
@@ -123,7 +123,10 @@ final class Election {
                 && (workedNanos == LeaderLease.BEFORE_ALL || now - workedNanos > LeaseTable.LEASE.toNanos());
     }
 
-    /** Returns whether the backend is failing, and this process has not seen any elected leader since its start. */
+    /**
+     * Returns whether the MySQL backend is failing, and this process has not seen any elected leader since its start.
+     * Only then does {@code ForceLeadership} take effect.
+     */
     boolean isElectionUnavailable() {
         return isElectionUnavailable;
     }
@@ -131,14 +134,16 @@ final class Election {
     private void renewLease() throws SQLException {
         long sent = now();
         int epoch = lease.epoch();
-        // While the previous claim holds, no other node can have taken the row, so matching the name is enough.
+        // Until the previous renewal expires, no other node can have taken the lease row, so the UPDATE needs to match
+        // only this node's name.
         boolean isProven = sent - provenNanos < CLAIM.toNanos();
         String renewed = isProven ? table.renew() : table.resume(written);
         if (renewed != null) {
             if (now() - (isProven ? provenNanos : sent) < CLAIM.toNanos()) {
                 recordRenewal(sent, epoch, renewed);
             } else {
-                // The response came so late that its timestamp may be from another process's write.
+                // The renewal's response came after the lease could have expired, so the last_seen_active value that
+                // was read back may have been written by another process with the same name.
                 written = UNKNOWN;
             }
             return;
@@ -233,8 +238,9 @@ final class Election {
     }
 
     /**
-     * Logs an error when another process renews the lease under this node's name. One unexpected write may be a delayed
-     * statement of this process, so it takes three. Logs once per episode. Confined to the election thread.
+     * Logs an error if another process renews the leader lease under this node's name, which means that two nodes are
+     * configured with the same name. One unexpected write may be a delayed statement of this process, so the error is
+     * logged at the third. Confined to the election thread.
      */
     static final class NamesakeLog {
         private static final Logger LOG = LoggerFactory.getLogger(NamesakeLog.class);

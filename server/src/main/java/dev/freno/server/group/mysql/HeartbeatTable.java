@@ -31,7 +31,10 @@ final class HeartbeatTable {
                     + " share_domain = values(share_domain), last_seen_active = values(last_seen_active)";
     private static final String FRESH = " last_seen_active >= now() - interval 5 second";
 
-    /** Selects the nodes seen in the last hour. A crashed node stays listed that long; a clean stop deletes its row. */
+    /**
+     * Selects the freno nodes that wrote a heartbeat in the last hour. A crashed node stays listed that long, whereas a
+     * node that stops cleanly deletes its row.
+     */
     private static final String SEEN = "select convert(service_id using utf8mb4)," + FRESH
             + ", timestampdiff(second, last_seen_active, now()) from service_health"
             + " where domain = ? and last_seen_active >= now() - interval 1 hour"
@@ -73,7 +76,10 @@ final class HeartbeatTable {
                 "Status shows none; nothing else depends on it");
     }
 
-    /** Returns the healthy nodes and related leaders from the last poll; empty while the backend is unreachable. */
+    /**
+     * Returns the healthy nodes of this domain and the leaders of the other domains in the share domain, as of the last
+     * poll. The lists are empty while the MySQL backend is unreachable.
+     */
     DomainServices services() {
         return services;
     }
@@ -164,7 +170,10 @@ final class HeartbeatTable {
         return List.of();
     }
 
-    /** Deletes this node's row from {@code service_health}, so that a stopping leader does not wait for this node. */
+    /**
+     * Deletes this node's row from {@code service_health} at shutdown, so that a leader that stops later does not wait
+     * for this node to succeed it.
+     */
     void leave() {
         hasLeft = true;
         try {

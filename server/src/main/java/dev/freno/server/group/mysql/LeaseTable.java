@@ -72,21 +72,24 @@ record LeaseTable(BackendConnection link, GroupMember self) {
     }
 
     /**
-     * Takes over the lease if its row is expired and unchanged since it was read. Returns the new timestamp, or null.
+     * Takes over the leader lease if its row is expired and unchanged since it was read. Returns the new
+     * {@code last_seen_active}, or null if the lease was not taken.
      */
     @Nullable String take(LeaseRow seen) throws SQLException {
         return writeLeaseRow(TAKE, self.serviceId(), self.shareDomain(), self.domain(), seen.holder(), seen.written());
     }
 
     /**
-     * Renews the lease if its row has this node's name, whichever process wrote it. Returns the new timestamp, or null.
+     * Renews the leader lease if its row has this node's name, whichever process wrote the row. Returns the new
+     * {@code last_seen_active}, or null if no row matched.
      */
     @Nullable String renew() throws SQLException {
         return writeLeaseRow(RENEW, self.shareDomain(), self.domain(), self.serviceId());
     }
 
     /**
-     * Renews the lease only if its row is exactly as this process last wrote it. Returns the new timestamp, or null.
+     * Renews the leader lease only if its row is exactly as this process last wrote it. Returns the new
+     * {@code last_seen_active}, or null if no row matched.
      */
     @Nullable String resume(String written) throws SQLException {
         return writeLeaseRow(RESUME, self.shareDomain(), self.domain(), self.serviceId(), written);
@@ -111,8 +114,8 @@ record LeaseTable(BackendConnection link, GroupMember self) {
     }
 
     /**
-     * Returns whether the connected server has an unexpired lease of this node. After a failover of the backend, the
-     * old primary has only an outdated lease row.
+     * Returns whether the connected MySQL server has an unexpired lease row with this node's name. After a failover of
+     * the backend, the demoted primary has only an outdated row.
      */
     static boolean isHeld(Connection open, GroupMember self) throws SQLException {
         return !Sql.rows(open, HELD, row -> row.getInt(1), self.domain(), self.serviceId())

@@ -59,7 +59,10 @@ public final class MySqlGroup implements Group {
     private final Worker healthThread;
     private final Worker events;
 
-    /** Writes the local copy of the rules. It is a separate thread so that a hanging disk blocks nothing else. */
+    /**
+     * The thread that saves the copy of the rules on the local disk. It is separate so that a hanging disk blocks
+     * nothing else.
+     */
     private final Worker copyThread;
 
     private final RulesCopy copy;
@@ -220,14 +223,18 @@ public final class MySqlGroup implements Group {
     }
 
     /**
-     * Returns the leader's name, or null. If the lease row names this node but its claim has expired, there is none.
+     * Returns the leader's name, or null if there is no leader. There is none if the lease row still names this node,
+     * but the lease has expired on this node's clock.
      */
     private @Nullable String leader(Election.View view, boolean healthy, boolean proven) {
         String holder = healthy ? view.holder() : null;
         return self.serviceId().equals(holder) && !proven ? null : holder;
     }
 
-    /** Releases the lease and waits for another node, polling twice a second, to take it. A lone node does not wait. */
+    /**
+     * Releases the leader lease, and waits up to two seconds for another node to take it; the nodes poll the lease
+     * twice a second. Does not wait if there is no other healthy node.
+     */
     @Override
     public void handOver() {
         if (isForced() || closed.get() || !handedOver.compareAndSet(false, true)) {

@@ -39,7 +39,10 @@ final class OriginTable {
     /** Identifies one version of a rule: its table, its name, and the epoch second in which it was set. */
     record Key(String table, String name, long atSeconds) {}
 
-    /** Stores who set a rule and why. Returns the rule as stored: without that origin if the table is unusable. */
+    /**
+     * Stores in {@code rule_origins} who set a rule and why, and returns the rule. If that table is unusable, the
+     * returned rule lacks those details, as it will when it is read back.
+     */
     Rule write(Connection transaction, RuleTable table, Rule rule) throws SQLException {
         RuleOrigin origin = rule.origin();
         try {
@@ -63,7 +66,10 @@ final class OriginTable {
         T run() throws SQLException;
     }
 
-    /** Runs the fallback and logs one warning if the error is a schema or privilege problem; otherwise rethrows it. */
+    /**
+     * Handles an SQL error of {@code rule_origins}. If the table or a privilege is missing, runs the fallback and logs
+     * a warning the first time; any transient error is rethrown.
+     */
     <T> T fallBackWithoutOrigins(SQLException error, Fallback<T> fallback) throws SQLException {
         if (!BackendErrors.needsOperator(error)) {
             throw error;
@@ -85,7 +91,8 @@ final class OriginTable {
         List<Key> old = Sql.rows(open, OLD, row -> new Key(row.getString(1), row.getString(2), row.getLong(3)));
         Set<Key> needed = new HashSet<>();
         for (RuleTable table : RuleTable.values()) {
-            // Query only the rule tables that have origins, because the others may not exist.
+            // Query only the rule tables that rule_origins refers to, because an optional table such as exempt_apps may
+            // not exist.
             if (old.stream().anyMatch(key -> key.table().equals(table.table))) {
                 needed.addAll(table.readOriginKeys(open));
             }

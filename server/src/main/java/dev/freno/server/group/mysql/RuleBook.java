@@ -43,7 +43,10 @@ final class RuleBook {
     /** A command that has waited this long in the queue is rejected as busy instead of being started. */
     static final Duration LIMIT = Duration.ofSeconds(3);
 
-    /** The longest rule name that is sent to the backend. The columns may have a lower limit. */
+    /**
+     * The maximum length of a rule's name ({@code app}, {@code app/store} or a host) that is sent to the MySQL backend.
+     * The columns may have a lower limit.
+     */
     static final int MAX_NAME = 512;
 
     private static final Logger LOG = LoggerFactory.getLogger(RuleBook.class);
@@ -110,8 +113,9 @@ final class RuleBook {
     }
 
     /**
-     * Reloads all rules for the lease holder, and verifies that they come from the server that granted the lease. This
-     * matters after a DNS failover of the backend, because open connections stay with the old server.
+     * Reloads all rules on the node that holds the leader lease, and verifies that the connected MySQL server has that
+     * lease. After a DNS failover of the backend, an open connection may still lead to the demoted primary, whose rules
+     * are outdated.
      */
     boolean readAsHolder() {
         return read(true);
@@ -181,7 +185,10 @@ final class RuleBook {
         isKnown = true;
     }
 
-    /** Deletes expired rules and orphaned origins from the backend. After a failure, the next purge tries again. */
+    /**
+     * Deletes expired rules, and the rows of {@code rule_origins} that belong to no rule, from the MySQL backend. After
+     * a failure, the next purge tries again.
+     */
     void purge() {
         long now = moments.now().epochMillis();
         try {
@@ -314,7 +321,10 @@ final class RuleBook {
                 : new CommandResult.Unknown("leadership ended while it was under way");
     }
 
-    /** Writes the row of a command, and returns the resulting rules as the table stored them, or a refusal. */
+    /**
+     * Writes the table row that a command changes, and reads it back to verify that MySQL stored it exactly. Returns
+     * the resulting rules, or a refusal.
+     */
     private Rules.Change write(Connection open, RuleCommand command, RuleTable table) throws SQLException {
         String key = rowKey(command);
         Rule found;
@@ -350,7 +360,10 @@ final class RuleBook {
         return rules.with(origins.write(open, table, after));
     }
 
-    /** Applies a command to the rule in its row, if any. Returns the rule to store, or null if no rule remains. */
+    /**
+     * Applies a command to the rule that is stored in one table row, if any. Returns the rule to store, or null if the
+     * command removes the rule.
+     */
     static @Nullable Rule applyToRow(@Nullable Rule before, RuleCommand command) {
         Rules row = before == null ? Rules.NONE : Rules.of(List.of(before));
         return row.apply(command).rules().all().stream()

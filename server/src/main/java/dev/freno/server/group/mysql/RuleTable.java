@@ -29,7 +29,10 @@ enum RuleTable {
     private static final long SECOND = 1000;
     private static final int MAX_DELETED = 10_000;
 
-    /** The {@code expires_at} value that marks a rule as removed by a command. No real rule expires that early. */
+    /**
+     * The {@code expires_at} value that marks a rule as removed by a command such as {@code unthrottle-app}. No real
+     * rule expires that early.
+     */
     private static final String ENDED_BY_COMMAND = "'1970-01-01 00:00:01'";
 
     /**
@@ -164,7 +167,8 @@ enum RuleTable {
         String until = rule.expiry().isPermanent()
                 ? NO_END
                 : "from_unixtime(" + rule.expiry().epochMillis() / SECOND + ")";
-        // This also replaces a row whose name is equal only by collation. The caller has checked that it expired.
+        // ON DUPLICATE KEY UPDATE also replaces a row whose name is equal only by collation, such as Archive for
+        // archive. The caller has verified that such a row has expired.
         String update = " on duplicate key update {name} = values({name}), {at} = values({at}),"
                 + " expires_at = values(expires_at)";
         if (rule instanceof Throttle throttle) {
@@ -226,7 +230,8 @@ enum RuleTable {
     }
 
     /**
-     * Returns the name and creation second of every rule in this table that no command has removed, even if expired.
+     * Returns the name and creation time, in epoch seconds, of every rule in this table that no command has removed,
+     * even if it has expired. The rows of {@code rule_origins} for these rules must be kept.
      */
     List<OriginTable.Key> readOriginKeys(Connection open) throws SQLException {
         return Sql.rows(

@@ -28,7 +28,10 @@ record TableCheck(String table, String name, int length) {
                     + " from information_schema.tables t join information_schema.columns c using (table_schema, table_name)"
                     + " where t.table_schema = database() and t.table_name = ?";
 
-    /** Returns whether the group cannot work without this table. The node list, origins and exemptions are optional. */
+    /**
+     * Returns whether freno cannot work without this backend table. {@code service_health}, {@code rule_origins} and
+     * {@code exempt_apps} are optional.
+     */
     boolean isNeeded() {
         return !table.equals("service_health")
                 && !table.equals(OriginTable.NAME)

@@ -6,11 +6,11 @@
  * crashes, another node sees the row unchanged for 5 s, writes its own {@code service_id} with an UPDATE that matches
  * the old values, reloads the rules, and becomes the leader.
  *
- * <p>The package uses blocking code on five threads. {@code Election} acquires and renews the lease. {@code RuleBook}
- * reloads the rules and executes commands. {@code HeartbeatTable} writes and reads heartbeats. Each of these three has
- * its own connection ({@code BackendConnection}), so a locked table does not block the other two. The fourth thread
- * calls listeners and completes command results, and the fifth saves a copy of the rules on disk. Shared state is
- * published as immutable values.
+ * <p>The package uses blocking code on five threads. {@code LeaseElection} acquires and renews the lease.
+ * {@code BackendRuleStore} reloads the rules and executes commands. {@code HeartbeatTable} writes and reads heartbeats.
+ * Each of these three has its own connection ({@code BackendConnection}), so a locked table does not block the other
+ * two. The fourth thread calls listeners and completes command results, and the fifth saves a copy of the rules on
+ * disk. Shared state is published as immutable values.
  */
 @NullMarked
 package dev.freno.server.group.mysql;

@@ -29,7 +29,10 @@ public class BoundedSocket extends DatabaseSocket {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** A whole login may take this many time limits. Without a cap, a server could request new methods endlessly. */
+    /**
+     * A whole database login may take this many times the timeout of one response. Without a cap, a server could keep
+     * the login going forever by requesting one authentication plugin after another.
+     */
     private static final int MAX_LOGIN_LIMITS = 5;
 
     private final Moments moments;
@@ -43,7 +46,7 @@ public class BoundedSocket extends DatabaseSocket {
     private final AtomicReference<@Nullable LoginQueue> queue = new AtomicReference<>();
 
     /**
-     * Creates a socket that is not connected yet.
+     * Creates an unconnected socket that limits the time and size of each response from a database server.
      *
      * @param limit the time for each answer
      * @param maxBytes the size of the largest answer
@@ -73,7 +76,10 @@ public class BoundedSocket extends DatabaseSocket {
         answerBytes = 0;
     }
 
-    /** Connects, and then waits for a slot in the current {@link LoginQueue}, if one is bound. */
+    /**
+     * Opens the connection, and then waits for a login slot if the current thread has a {@link LoginQueue}, which
+     * limits the number of concurrent database logins.
+     */
     @Override
     public void connect(SocketAddress server, int millis) throws IOException {
         super.connect(server, millis);
@@ -84,7 +90,10 @@ public class BoundedSocket extends DatabaseSocket {
         beginLogin();
     }
 
-    /** Lifts the cap on the whole login. From now on, only the limit for each answer applies. */
+    /**
+     * Records that the database login has completed: ends the timeout for the whole login, and releases the slot in the
+     * {@link LoginQueue}. From now on, only the timeout for each response applies.
+     */
     public void loggedIn() {
         loginEndNanos = Long.MAX_VALUE;
         isLoggedIn = true;
@@ -108,7 +117,10 @@ public class BoundedSocket extends DatabaseSocket {
         super.close();
     }
 
-    /** Ignores the driver's timeout, because this class sets the timeout before each read. */
+    /**
+     * Ignores the read timeout that the JDBC driver sets, because this socket computes its own timeout before each
+     * read.
+     */
     @Override
     public void setSoTimeout(int millis) {}
 
@@ -163,8 +175,8 @@ public class BoundedSocket extends DatabaseSocket {
     }
 
     /**
-     * Inspects received bytes before the driver gets them. A driver allocates as much memory as a packet's header
-     * announces.
+     * Returns whether the received bytes announce a packet above the size limit. Subclasses check this before the JDBC
+     * driver gets the bytes, because a driver allocates as much memory as a packet's header announces.
      *
      * @param count negative at the end of the stream
      */

@@ -86,7 +86,10 @@ public class DatabaseSocket extends Socket {
         };
     }
 
-    /** Does nothing on a Unix socket: the drivers only call this method right before {@link #close}. */
+    /**
+     * Shuts down the output of a TCP socket. Does nothing on a Unix socket, which is harmless because the JDBC drivers
+     * call this method only right before {@link #close}.
+     */
     @Override
     public void shutdownOutput() throws IOException {
         if (unix == null) {
@@ -94,7 +97,10 @@ public class DatabaseSocket extends Socket {
         }
     }
 
-    /** Does nothing on a Unix socket: the drivers only call this method right before {@link #close}. */
+    /**
+     * Shuts down the input of a TCP socket. Does nothing on a Unix socket, which is harmless because the JDBC drivers
+     * call this method only right before {@link #close}.
+     */
     @Override
     public void shutdownInput() throws IOException {
         if (unix == null) {

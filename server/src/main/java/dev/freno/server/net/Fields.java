@@ -174,11 +174,12 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
     }
 
     /**
-     * Returns a field that must have the same class as {@code otherwise}, the default for a missing or null field.
+     * Returns the value of a JSON field, or the default {@code otherwise} if the field is missing or null. Unlike the
+     * other getters, rejects a value whose class differs from the default's.
      *
      * @throws FetchException if the field has another type
      */
-    @SuppressWarnings("unchecked") // the class is compared before the cast
+    @SuppressWarnings("unchecked") // The unchecked cast is safe, because the value's class is compared first.
     public <T> T strictly(String name, T otherwise) throws FetchException {
         Object value = get(name);
         if (value != null && value.getClass() != otherwise.getClass()) {

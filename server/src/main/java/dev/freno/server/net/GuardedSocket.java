@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuardedSocket extends BoundedSocket {
     private static final int HEADER_BYTES = 4;
-    /** Larger than any real greeting. */
+    /** The size limit for a MySQL server's greeting packet. A larger first packet means that the peer is not MySQL. */
     private static final int MAX_GREETING_BYTES = 1024;
 
-    /** A greeting begins with the protocol version, and an error packet with {@link #ERROR}. */
+    /**
+     * The first byte of a MySQL server's greeting: protocol version 10. An error packet begins with {@link #ERROR}
+     * instead.
+     */
     private static final char PROTOCOL = 10;
 
     private static final char ERROR = 0xff;
@@ -36,6 +39,8 @@ final class GuardedSocket extends BoundedSocket {
     private boolean isGreeted;
 
     /**
+     * Creates an unconnected socket for one login to a MySQL server.
+     *
      * @param isEncrypted whether TLS begins after the server's greeting
      * @param allowsClearPassword whether the server may request the password in clear text
      */
@@ -68,7 +73,10 @@ final class GuardedSocket extends BoundedSocket {
         return isTooLarge;
     }
 
-    /** Tracks packet boundaries. A header has three bytes for the payload's length, and a sequence number. */
+    /**
+     * Follows the MySQL packet boundaries one byte at a time, and returns whether the current packet exceeds the size
+     * limit. A packet header has three bytes for the payload's length, and one for a sequence number.
+     */
     private boolean isTooLarge(byte next) throws IOException {
         if (packetBytes == 0) {
             header |= headerBytes < HEADER_BYTES - 1 ? (next & 0xff) << (8 * headerBytes) : 0;

@@ -35,8 +35,8 @@ public final class HttpExchange {
     /** Receives the progress of an HTTP exchange, on an event loop. */
     public interface Listener {
         /**
-         * Called once the connection is open. From then on the server may have received the request, unless this
-         * callback cancels the exchange.
+         * Called once the HTTP connection is open, just before the request is sent. From then on the server may have
+         * received the request, unless this callback cancels the exchange.
          */
         default void sent() {}
 

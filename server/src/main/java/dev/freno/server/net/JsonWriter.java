@@ -170,7 +170,7 @@ public final class JsonWriter {
         } else if (size >= SMALLEST_PLAIN && size < SMALLEST_WITH_EXPONENT) {
             text.append(new BigDecimal(shortest).stripTrailingZeros().toPlainString());
         } else {
-            // 1.0E21 is written 1e+21.
+            // Convert Java's exponent format (1.0E21) to the one that the original freno writes (1e+21).
             String digits = shortest.substring(0, exponent);
             text.append(digits.endsWith(".0") ? digits.substring(0, digits.length() - 2) : digits)
                     .append(shortest.charAt(exponent + 1) == '-' ? "e" : "e+")
@@ -205,7 +205,7 @@ public final class JsonWriter {
         if (c < 0x7f) {
             return c < ' ';
         }
-        // Some invisible characters are encoded as a surrogate pair.
+        // Some invisible characters are encoded as a surrogate pair, so classify the whole code point.
         int whole = !Character.isSurrogate(c) || !isPaired(value, at)
                 ? c
                 : Character.isHighSurrogate(c) ? value.codePointAt(at) : value.codePointBefore(at + 1);

@@ -20,7 +20,8 @@ public final class LineBudget {
     }
 
     /**
-     * Starts a new window if the current one is over, and returns the number of lines that it suppressed; otherwise 0.
+     * Starts a new rate-limit window if the current one has ended. Returns the number of log lines that the ended
+     * window suppressed, or 0 if the window is still running.
      */
     public synchronized int tick(long nowNanos) {
         if (nowNanos < windowEndNanos) {

@@ -19,8 +19,8 @@ public final class LoginQueue {
     static final int FEWEST = 4;
 
     /**
-     * The longest wait for a login slot, since hanging servers may hold all slots. MySQL drops a client after ten
-     * seconds.
+     * The longest wait for a slot in the login queue, since hanging servers may hold all slots. It is below MySQL's
+     * {@code connect_timeout} of ten seconds, after which the server drops a client that has not logged in.
      */
     private static final Duration PATIENCE = Duration.ofSeconds(8);
 
@@ -57,7 +57,10 @@ public final class LoginQueue {
         }
     }
 
-    /** Releases a login slot, and halves the limit if the login has timed out ({@code isLate}). */
+    /**
+     * Releases a login slot. Halves the limit on concurrent logins if this login has timed out, and otherwise raises it
+     * by one.
+     */
     void leave(boolean isLate) {
         lock.lock();
         try {

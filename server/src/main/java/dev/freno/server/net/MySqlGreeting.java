@@ -15,10 +15,16 @@ public final class MySqlGreeting {
     private static final int MAX_BYTES = 1024;
     private static final int PROTOCOL_VERSION = 10;
 
-    /** After the server version come its terminator, the connection id, eight bytes of the nonce, and a filler. */
+    /**
+     * The number of bytes in a MySQL greeting between the server version and the capability flags: the version's
+     * terminator, the connection id, eight bytes of the nonce, and a filler.
+     */
     private static final int FROM_VERSION_TO_CAPABILITIES = 1 + 4 + 8 + 1;
 
-    /** {@code CLIENT_SSL} is 0x0800, and the capabilities are little-endian. */
+    /**
+     * The {@code CLIENT_SSL} capability flag (0x0800) as a bit of the second byte of MySQL's little-endian capability
+     * flags.
+     */
     private static final int CLIENT_SSL_IN_SECOND_BYTE = 0x08;
 
     private final byte[] packet;
@@ -29,7 +35,10 @@ public final class MySqlGreeting {
         this.unread = new ByteArrayInputStream(packet);
     }
 
-    /** Reads the packet. An error packet, or the answer of another program, is kept for the driver to report. */
+    /**
+     * Reads the first packet from a MySQL server. An error packet, or the response of a program that is not MySQL, is
+     * kept too, so that the JDBC driver reports the error.
+     */
     public static MySqlGreeting read(InputStream server) throws IOException {
         byte[] header = server.readNBytes(HEADER_BYTES);
         int length = header.length < HEADER_BYTES

@@ -71,7 +71,11 @@ public final class MySqlLogin {
         this(account, null, limit, maxAnswerBytes, moments);
     }
 
-    /** @param logins replace the user, the password and the TLS settings of the account; null to use the account's */
+    /**
+     * Prepares MySQL logins whose credentials may differ from server to server, without connecting yet.
+     *
+     * @param logins replace the user, the password and the TLS settings of the account; null to use the account's
+     */
     public MySqlLogin(
             Account account, @Nullable ServerLogins logins, Duration limit, int maxAnswerBytes, Moments moments) {
         this.account = account;
@@ -112,7 +116,8 @@ public final class MySqlLogin {
 
     private MySqlConnection connect(InstanceKey host, boolean silently) throws IOException, SQLException {
         ServerLogin login = logins.loginFor(host);
-        // MariaDB 11.4 proves its self-signed certificate with the password's hash, so only after the login.
+        // A clear-text password is allowed only if the certificate is verified before the login. The self-signed
+        // certificate of MariaDB 11.4 is verified with the password's hash, and so only after the login.
         boolean isVerifiedFirst =
                 login.tls() == Tls.Mode.VERIFY_FULL && !(login.trust() instanceof MariaDbX509EphemeralTrustingManager);
         GuardedSocket socket =
@@ -169,7 +174,8 @@ public final class MySqlLogin {
             if (connection.isClosed()) {
                 throw unknown;
             }
-            // Old versions and proxies lack the timeout variable. The next connection kills any statement left running.
+            // Old servers and proxies lack the variable for the statement timeout, so continue without one. The next
+            // connection kills any statement that this one leaves running.
         }
     }
 

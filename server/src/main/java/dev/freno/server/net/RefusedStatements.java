@@ -33,7 +33,9 @@ final class RefusedStatements {
 
     private record Refusal(SQLException error, long waitNanos, long untilNanos) {}
 
-    /** Throws the last error of a statement that must not be sent yet. */
+    /**
+     * Rethrows an SQL statement's last error if the statement is still in its back-off period, so that it is not sent.
+     */
     void check(String sql, long nowNanos) throws SQLException {
         Refusal last = refusals.get(sql);
         if (last != null && nowNanos < last.untilNanos) {
@@ -54,7 +56,10 @@ final class RefusedStatements {
         refusals.remove(sql);
     }
 
-    /** Clears all back-offs, so that every failed statement is retried at once. Its cause may have been fixed. */
+    /**
+     * Clears the back-off of all failed SQL statements, so that each is retried at once. Use this if the cause of the
+     * failures may have been fixed.
+     */
     void forget() {
         refusals.clear();
     }

@@ -27,7 +27,10 @@ public enum Retry {
         this.longestNanos = longest.toNanos();
     }
 
-    /** Whether every attempt will fail until an operator changes something. */
+    /**
+     * Returns whether the failure is of a kind, such as a wrong password, that makes every reconnect fail until an
+     * operator changes something.
+     */
     public boolean isRefusal() {
         return this == LATER || this == RARELY;
     }

@@ -26,7 +26,10 @@ public record ServerLogin(
         boolean isTlsOptional,
         TrustManager trust,
         @Nullable KeyManager clientKey) {
-    /** The login in progress on this thread. The drivers create their TLS plugins by name, without arguments. */
+    /**
+     * The settings of the database login that this thread is performing. The TLS plugins read them from here, because
+     * the JDBC drivers instantiate plugins by name, without arguments.
+     */
     public static final ScopedValue<ServerLogin> CURRENT = ScopedValue.newInstance();
 
     /** Returns the socket address to connect to for this server. Blocks while the host name is resolved. */

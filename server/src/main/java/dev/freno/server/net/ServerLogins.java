@@ -4,9 +4,9 @@ import dev.freno.core.store.InstanceKey;
 import java.io.IOException;
 
 /**
- * Replaces {@code User}, {@code Password} and {@code TLS} of a store. A node that a command has started with {@code
- * --database} then logs in exactly as that command does. Implementations are thread-safe, and equal if their logins
- * are.
+ * Supplies the login for each server of a store, in place of the configured {@code User}, {@code Password} and
+ * {@code TLS}. A node that a command has started with {@code --database} thus logs in exactly as that command does.
+ * Implementations are thread-safe, and equal if their logins are.
  */
 public interface ServerLogins {
     /**

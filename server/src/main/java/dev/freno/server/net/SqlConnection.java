@@ -105,7 +105,8 @@ public class SqlConnection implements AutoCloseable {
             if (count++ < maxRows) {
                 @Nullable Object[] cells = new @Nullable Object[columns.size()];
                 for (int i = 0; i < cells.length; i++) {
-                    // PostgreSQL's driver reports boolean columns as BIT, too.
+                    // Read a MySQL BIT column as a number. PostgreSQL's driver reports boolean columns as BIT too; read
+                    // those as text.
                     cells[i] = form.getColumnType(i + 1) == Types.BIT
                                     && !form.getColumnTypeName(i + 1).equals("bool")
                             ? (Object) answer.getLong(i + 1)

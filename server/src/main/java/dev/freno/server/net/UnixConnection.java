@@ -51,7 +51,8 @@ final class UnixConnection implements Closeable {
     }
 
     /**
-     * Reads at least one byte, and returns how many, or -1 if the server has closed the connection.
+     * Reads at least one byte from the Unix socket. Returns the number of bytes, or -1 if the server has closed the
+     * connection.
      *
      * @param timeoutMillis 0 to wait without a limit
      */
@@ -74,14 +75,18 @@ final class UnixConnection implements Closeable {
         }
     }
 
-    /** Returns false if the time has run out, and true if the channel is ready, closed, or the thread interrupted. */
+    /**
+     * Waits until the Unix socket is ready for reading or writing. Returns false after a timeout, and true if the
+     * socket is ready or closed, or the thread was interrupted.
+     */
     private boolean await(Selector selector, long timeoutMillis) throws IOException {
         Thread thread = Thread.currentThread();
         if (thread.isVirtual() && thread.isInterrupted()) {
-            close(); // as TCP sockets do on virtual threads
+            close(); // Close the connection, as a TCP socket does if its virtual thread is interrupted.
             throw new SocketException("Closed by interrupt");
         }
-        boolean wasInterrupted = Thread.interrupted(); // select returns at once while the flag is set
+        // Clear the interrupt flag for now, because select() would return at once while it is set.
+        boolean wasInterrupted = Thread.interrupted();
         try {
             // selectNow discards the wakeup of an earlier interrupt, which would look like a timeout.
             return selector.selectNow(_ -> {}) > 0

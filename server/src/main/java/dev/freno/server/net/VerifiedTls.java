@@ -17,9 +17,9 @@ import org.mariadb.jdbc.export.ExceptionFactory;
 import org.mariadb.jdbc.plugin.TlsSocketPlugin;
 
 /**
- * The TLS plugin of a node, which takes its trust and its client certificate from {@link ServerLogin#CURRENT}. The
- * driver's default plugin would accept a self-signed certificate even if the configuration asks for verification. The
- * driver finds this class as a service.
+ * The TLS plugin for the MariaDB JDBC driver, which takes the trusted CAs and the client certificate from
+ * {@link ServerLogin#CURRENT}. The driver's default plugin would accept a self-signed certificate even if the
+ * configuration asks for verification. The driver finds this class through the service loader.
  */
 public final class VerifiedTls implements TlsSocketPlugin {
     static final String TYPE = "freno";

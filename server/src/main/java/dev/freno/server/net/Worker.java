@@ -78,8 +78,8 @@ public final class Worker implements Executor {
                     step.run();
                     outage.ends();
                 } catch (RuntimeException | Error e) {
-                    // A bug or an OutOfMemoryError must not end a periodic task, or the node might never compete for
-                    // the lease again.
+                    // A bug or an OutOfMemoryError must not end a periodic task. If the task is the leader election,
+                    // for example, the node would never become leader again.
                     if (outage.begins() && !thread.isShutdown()) {
                         LOG.error("a step of {} failed, the next one comes in its time", name, e);
                     }

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 
 /**
  * Discovers the servers of an HAProxy pool, as the union of the statistics pages of one or more HAProxy instances. If
- * one page fails, the other pages still count, and the hosts that the failed page last listed are reported as unsure.
- * Thread-safe.
+ * one page cannot be fetched, the other pages still count, and the hosts that the failed page last listed are reported
+ * as unconfirmed. Thread-safe.
  */
 final class HaProxyHosts implements HostSource {
     private final SourceSettings.HaProxy settings;

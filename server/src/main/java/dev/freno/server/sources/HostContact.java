@@ -8,7 +8,10 @@ public interface HostContact {
     /** Returns whether the host was reachable in its last probe. A refused login counts as reachable. */
     boolean answers(InstanceKey host);
 
-    /** Returns whether the host replicates from a primary of the store, as far as the host reports its source. */
+    /**
+     * Returns whether a host replicates from a primary of the store, according to the replication source that the host
+     * reports.
+     */
     default boolean follows(InstanceKey host) {
         return true;
     }

@@ -10,10 +10,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one fetch from a host source, such as HAProxy or DNS. The list is only a proposal: {@link StoreMembers}
- * decides which hosts belong to the store.
+ * The result of one host discovery request, for example to HAProxy or DNS. The list is only a proposal:
+ * {@link StoreMembers} decides which hosts belong to the store.
  *
- * <p>Immutable. A host that is given in several sets is kept only in the first of: hosts, unsure, removed, unnamed.
+ * <p>Immutable. A host that is given in several sets is kept only in the first of: hosts, unconfirmed, removed,
+ * unlisted.
  *
  * @param hosts the hosts that the source lists as members, possibly none
  * @param unsure the hosts in a transitional or unhealthy state, each with a short status such as "SHUNNED"
@@ -30,7 +31,9 @@ public record HostList(
         Set<InstanceKey> unnamed,
         Duration age,
         @Nullable String warning) {
-    /** Creates a host list for a source that does not track running hosts that it no longer lists. */
+    /**
+     * Creates a discovery result without unlisted hosts (hosts that still run although discovery no longer lists them).
+     */
     public HostList(
             Set<InstanceKey> hosts,
             Map<InstanceKey, String> unsure,
@@ -56,7 +59,7 @@ public record HostList(
         unnamed = Set.copyOf(onlyUnnamed);
     }
 
-    /** Creates a fresh host list with no unsure or removed hosts and no warning. */
+    /** Creates a discovery result in which all hosts are confirmed members, with an age of zero and no warning. */
     public static HostList of(Collection<InstanceKey> hosts) {
         return new HostList(Set.copyOf(hosts), Map.of(), Set.of(), Duration.ZERO, null);
     }
@@ -66,8 +69,8 @@ public record HostList(
     }
 
     /**
-     * Returns a copy with hosts that the source does not list: {@code members} count like listed hosts, and
-     * {@code running} count only while they replicate from the store's primary.
+     * Returns a copy with additional hosts that host discovery no longer lists: {@code members} count like listed
+     * hosts, and {@code running} count only while they replicate from the store's primary.
      */
     HostList withUnnamed(Set<InstanceKey> members, Set<InstanceKey> running) {
         Set<InstanceKey> all = new HashSet<>(hosts);

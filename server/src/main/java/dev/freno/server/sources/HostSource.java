@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /** Discovers the current hosts of one store. Thread-safe; the inventory runs only one fetch at a time. */
 public interface HostSource {
-    /** The timeout of one fetch, for host sources that have no configurable timeout. */
+    /** The timeout for fetching a host list, for the kinds of host discovery that have no configurable timeout. */
     Duration USUAL_DEADLINE = Duration.ofSeconds(5);
 
     /**
@@ -16,11 +16,14 @@ public interface HostSource {
      */
     HostList fetch(Duration deadline) throws FetchException;
 
-    /** Returns the timeout that the inventory applies to each fetch from this host source. */
+    /** Returns the timeout for each fetch of the host list. */
     default Duration deadline() {
         return USUAL_DEADLINE;
     }
 
-    /** Describes this host source for logs and reports, without secrets, for example {@code the configuration}. */
+    /**
+     * Describes where the host list comes from, for logs and reports and without secrets, such as {@code ProxySQL
+     * hostgroup 10}.
+     */
     String describe();
 }

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Creates the configured host sources, and holds the resources that they share: HTTP connections, and the HAProxy and
- * ProxySQL responses that several stores read. Each freno node has one instance. Thread-safe.
+ * Creates the configured host discovery of each store, and holds the resources that stores share: the HTTP client, and
+ * the responses of HAProxy and ProxySQL. Each freno node has one instance. Thread-safe.
  */
 public final class HostSources implements AutoCloseable {
     private final Moments moments;
@@ -23,7 +23,8 @@ public final class HostSources implements AutoCloseable {
     private final Map<ProxySqlAdmin.Access, ProxySqlAdmin> proxySqls = new ConcurrentHashMap<>();
 
     /**
-     * The ProxySQL and Patroni sources, cached so that their memory of earlier hosts survives a reload of the store.
+     * The ProxySQL and Patroni discoveries, by their settings. They remember hosts that they have seen earlier, so they
+     * are cached to survive a reload of the store.
      */
     private final Map<SourceSettings, HostSource> statefulSources = new ConcurrentHashMap<>();
 
@@ -44,7 +45,7 @@ public final class HostSources implements AutoCloseable {
         this.fetcher = new HttpFetcher(vertx);
     }
 
-    /** Returns the host source for these settings, without fetching any hosts yet. */
+    /** Returns the host discovery for these settings, without fetching any hosts yet. */
     public HostSource of(SourceSettings settings) {
         return switch (settings) {
             case SourceSettings.Static fixed -> new StaticHosts(fixed.hosts());
@@ -76,7 +77,7 @@ public final class HostSources implements AutoCloseable {
                 moments);
     }
 
-    /** Closes the HTTP client that the host sources share. Idempotent. */
+    /** Closes the HTTP client that the host discoveries of all stores share. Idempotent. */
     @Override
     public void close() {
         fetcher.close();

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the host lists of all stores up to date. Each host source is fetched at startup, and then every 9 to 11
- * seconds; the jitter spreads the fetches over time. A slow source does not delay other stores.
+ * Keeps the host lists of all stores up to date. Each list is fetched at startup, and then every 9 to 11 seconds; the
+ * jitter spreads the fetches over time. Slow host discovery for one store does not delay other stores.
  *
  * <p>Thread-safe. Fetches run on a pool of threads that may block. All other work, including calls to listeners, runs
  * on one inventory thread, which never blocks.
@@ -80,7 +80,7 @@ public final class Inventory implements AutoCloseable {
     /**
      * Starts refreshing the host list of a store, until {@link #forget} is called.
      *
-     * @param before the store's inventory from before a reload changed its host source, or null
+     * @param before the store's inventory from before a reload changed its host discovery, or null
      */
     public StoreInventory watch(
             StoreKey store,
@@ -116,12 +116,12 @@ public final class Inventory implements AutoCloseable {
         });
     }
 
-    /** Fetches from all host sources now, and periodically until {@link #close}. Call this method only once. */
+    /** Fetches the host lists of all stores now, and periodically until {@link #close}. Call this method only once. */
     public void start() {
         thread.repeat(() -> TICK, this::tick);
     }
 
-    /** Schedules an immediate fetch from all host sources, for example when this node becomes the leader. */
+    /** Schedules an immediate fetch of all stores' host lists, for example when this node becomes the leader. */
     public void refreshNow() {
         runOnInventoryThread(() -> {
             stores.forEach(StoreInventory::refreshSoon);
@@ -138,7 +138,8 @@ public final class Inventory implements AutoCloseable {
 
     private void tick() {
         long now = moments.now().nanos();
-        // Start with the source that was fetched longest ago, because hung sources can occupy most fetch threads.
+        // Start with the host list that was fetched longest ago, so that no store starves while hung fetches occupy
+        // most threads.
         stores.stream()
                 .sorted(Comparator.comparingLong(StoreInventory::askedNanos))
                 .forEach(store -> runLoggingFailures(() -> store.tick(now)));

@@ -35,7 +35,7 @@ final class SharedAnswer<T> {
     private long askedNanos;
     private long endedNanos;
 
-    /** Fetches the server list directly from the proxy, bypassing the shared result. */
+    /** Fetches the server list directly from HAProxy or ProxySQL, without using the cached response. */
     @FunctionalInterface
     interface ProxyQuery<T> {
         T fetch(Duration limit) throws FetchException;
@@ -44,7 +44,11 @@ final class SharedAnswer<T> {
     /** A proxy's response, with the monotonic time at which the fetch began. */
     record DatedValue<T>(T value, long askedNanos) {}
 
-    /** @param proxy identifies the proxy in log messages, through its {@code toString()} */
+    /**
+     * Creates an empty cache for the server list of one HAProxy or ProxySQL instance.
+     *
+     * @param proxy identifies the proxy in log messages, through its {@code toString()}
+     */
     SharedAnswer(Object proxy, ProxyQuery<T> query, Moments moments) {
         this.proxy = proxy;
         this.query = query;

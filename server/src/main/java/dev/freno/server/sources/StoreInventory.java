@@ -40,10 +40,10 @@ public final class StoreInventory {
     /** The time after which a host list that cannot be refreshed is discarded, because new hosts may be missing. */
     static final Duration MAX_AGE = Duration.ofMinutes(60);
 
-    /** The minimum time between two events about a failing host source whose error message keeps changing. */
+    /** The minimum time between two events about failing host discovery whose error message keeps changing. */
     static final Duration NEXT_REASON = Duration.ofMinutes(1);
 
-    /** A host list with more hosts than this is rejected as an error of the host source. */
+    /** A discovered host list with more hosts than this is rejected as a failure of host discovery. */
     static final int MAX_HOSTS = 10_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreInventory.class);
@@ -57,7 +57,7 @@ public final class StoreInventory {
     private StoreKey store;
     /** The stores that use this host list, with their listeners. During a reload, the old and new store both do. */
     private final Map<HostContact, Consumer<List<InstanceKey>>> users = new LinkedHashMap<>();
-    /** The stores that were probing the hosts before a reload replaced the host source. */
+    /** The probe results of the stores that used these hosts before a reload replaced the host discovery. */
     private Set<HostContact> formerUsers = Set.of();
 
     private final HostContact contact = new CombinedContact();
@@ -75,7 +75,9 @@ public final class StoreInventory {
     private Set<InstanceKey> reportedKeptHosts = Set.of();
 
     private volatile InventoryState state;
-    /** The monotonic time of the latest tick. */
+    /**
+     * The monotonic time at which {@link #tick} was last called, which serves as the current time between two calls.
+     */
     private long nowNanos;
 
     private long reachabilityCheckedNanos;
@@ -118,7 +120,7 @@ public final class StoreInventory {
      */
     void add(StoreKey name, HostContact user, Consumer<List<InstanceKey>> listener) {
         store = name;
-        reportedFailure = null; // After a reload, report a host source that is still failing once more.
+        reportedFailure = null; // Report failing host discovery once more after a reload.
         users.put(user, listener);
         if (deliveredHosts != null) {
             listener.accept(deliveredHosts);
@@ -132,9 +134,9 @@ public final class StoreInventory {
     }
 
     /**
-     * Inherits the hosts from the inventory that was used before a reload changed the host source. A host that the new
-     * source omits is then kept for the usual grace period, unless the new source is a static list. Must be called
-     * before the first tick.
+     * Inherits the hosts from the inventory that was used before a reload changed the store's host discovery. A host
+     * that the new discovery omits is then kept for up to {@link StoreMembers#MAX_MISSING} while it is reachable,
+     * unless the hosts are now a static list. Must be called before the first {@link #tick}.
      */
     void inheritFrom(StoreInventory before) {
         reportedHosts = before.reportedHosts;
@@ -178,7 +180,7 @@ public final class StoreInventory {
         }
     }
 
-    /** Makes the next tick fetch the host list, unless a fetch is already running. */
+    /** Makes the next periodic call of {@link #tick} fetch the host list, unless a fetch is already running. */
     void refreshSoon() {
         nextFetchNanos = Long.MIN_VALUE;
     }
@@ -197,7 +199,7 @@ public final class StoreInventory {
                     + (long) (pause.toNanos()
                             * (1 - JITTER + 2 * JITTER * context.random().nextDouble()));
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
-            // No fetch thread is available. The next tick tries again.
+            // All threads for fetching host lists are busy. The next periodic tick tries again.
             isFetching = false;
             askedNanos = lastAskedNanos;
         }
@@ -227,7 +229,7 @@ public final class StoreInventory {
             context.events().publish(new Event.HostSourceIsBack(store, source.describe()));
         }
         if (confirmedNanos == null && members != null && !members.isAnyIn(answer)) {
-            // After a reload, the new host source lists none of the inherited hosts, so drop all of them.
+            // After a reload, the new host discovery lists none of the store's previous hosts, so drop all of them.
             members = null;
         }
         members = StoreMembers.after(members, answer, nowNanos);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which hosts belong to a store. An overloaded host is the first to drop out of a load balancer's list of
- * healthy hosts, yet its lag matters most. So a member that the host source stops listing is kept while it responds to
- * probes, until the source removes it explicitly or omits it for {@link #MAX_MISSING}.
+ * healthy hosts, yet its lag matters most. So a member that host discovery stops listing is kept while it responds to
+ * probes, until discovery reports it as removed or omits it for {@link #MAX_MISSING}.
  *
  * <p>Immutable, without side effects.
  *
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
     /**
-     * The time for which a host is kept after it vanishes from the host source, or after a running but unlisted host
-     * stops replicating from the store's primary.
+     * The time for which a host stays in its store after it vanishes from host discovery, or after a running but
+     * unlisted host stops replicating from the store's primary.
      */
     static final Duration MAX_MISSING = Duration.ofMinutes(5);
 
     /**
-     * The time for which an unsure or missing host may be unreachable before it is dropped from the store. A single
-     * failed probe does not prove that the host is dead.
+     * The time for which a host that host discovery reports as unhealthy, or omits, may be unreachable before it is
+     * dropped from the store. A single failed probe does not prove that the host is dead.
      */
     static final Duration MAX_SILENT = Duration.ofSeconds(3);
 
@@ -52,11 +52,11 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
     }
 
     /**
-     * Computes the members of the store after a fetch from the host source.
+     * Computes which hosts belong to the store after host discovery has returned a new list.
      *
-     * @param before the previous members, or null for the first fetch. In the first fetch, unsure hosts count too until
-     *     they have been probed, so that a node that starts while a pool is flapping does not consider the store
-     *     healthy
+     * @param before the previous members, or null for the first list. Hosts that the first list reports as unhealthy
+     *     count too until they have been probed, so that a node that starts while a pool is flapping does not consider
+     *     the store healthy
      */
     static StoreMembers after(@Nullable StoreMembers before, HostList answer, long nowNanos) {
         Map<InstanceKey, Member> members = new HashMap<>();
@@ -92,8 +92,8 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
     }
 
     /**
-     * Drops unsure or missing hosts that are unreachable, and unlisted running hosts that have stopped replicating from
-     * the store's primary. Must be called frequently.
+     * Drops two kinds of hosts from the store: unreachable hosts that host discovery omits or reports as unhealthy, and
+     * unlisted running hosts that have stopped replicating from the store's primary. Must be called frequently.
      */
     StoreMembers dropUnreachable(HostContact contact, long nowNanos) {
         Map<InstanceKey, Member> remaining = new HashMap<>();
@@ -107,7 +107,7 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
             } else if (answers) {
                 remaining.put(host, new Member(member.doubt, since, nowNanos));
             } else if (member.doubt == null
-                    || isUnnamed // the host source has verified that the server is running
+                    || isUnnamed // host discovery has verified that this unlisted server is running
                     || nowNanos - member.answeredNanos < MAX_SILENT.toNanos()) {
                 remaining.put(host, member);
             }
@@ -115,7 +115,7 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
         return new StoreMembers(remaining, gone);
     }
 
-    /** Returns whether a host has recently become unreachable, so that the host source may soon report a failover. */
+    /** Returns whether a host has recently become unreachable, so that host discovery may soon report a failover. */
     boolean isAnyRecentlyUnreachable(long nowNanos) {
         return members.values().stream()
                 .map(member -> nowNanos - member.answeredNanos)
@@ -144,7 +144,10 @@ record StoreMembers(Map<InstanceKey, Member> members, Set<InstanceKey> left) {
                 .collect(Collectors.toSet());
     }
 
-    /** Describes the hosts that are kept although unlisted, each with its reason, or returns null if there are none. */
+    /**
+     * Describes the hosts that stay in the store although host discovery does not list them as members, each with the
+     * reason. Returns null if there are none.
+     */
     @Nullable String kept() {
         String kept = members.entrySet().stream()
                 .filter(host -> host.getValue().doubt != null)

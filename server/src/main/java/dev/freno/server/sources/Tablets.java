@@ -23,6 +23,8 @@ final class Tablets {
     private int withoutMySql;
 
     /**
+     * Creates a collector for the Vitess tablets of one shard and some cells.
+     *
      * @param shard the Vitess shard whose tablets are collected, or empty for all shards
      * @param cells the Vitess cells whose tablets are collected, or empty for all cells
      */

@@ -76,7 +76,8 @@ final class TabletsGrpc {
     private static UnknownFieldSet buildRequest(SourceSettings.Vitess settings) {
         UnknownFieldSet.Builder request =
                 UnknownFieldSet.newBuilder().addField(1, stringField(List.of(settings.keyspace())));
-        // vtctld ignores the cells if a shard is given. So send only the cells, and let Tablets filter by shard.
+        // vtctld ignores the cells of a request that names a shard. So if cells are configured, send only those, and
+        // filter the returned tablets by shard.
         if (!settings.cells().isEmpty()) {
             request.addField(3, stringField(settings.cells()));
         } else if (!settings.shard().isEmpty()) {

@@ -17,8 +17,9 @@ import java.util.function.BooleanSupplier;
  */
 final class GroupNews {
     /**
-     * How long an elected leader may be without a valid lease before the listener is notified. While this node remains
-     * the elected leader, no other node can have acted as leader.
+     * How long an elected raft leader may be without a valid lease before the listener is notified that it lost
+     * leadership. A short gap is harmless: while this node remains the elected leader, no other node can have acted as
+     * leader.
      */
     private static final Duration LAPSE = Duration.ofSeconds(1);
 
@@ -30,7 +31,9 @@ final class GroupNews {
     private final Quorum quorum;
     private final BooleanSupplier mayLead;
     private final BooleanSupplier isLeading;
-    /** The last reported reachability of each member. Only accessed by tasks of {@link #events}. */
+    /**
+     * The reachability of each member as last reported to the listener. Accessed only on the {@link #events} thread.
+     */
     private final Map<String, ReportedReachability> members = new HashMap<>();
 
     private volatile boolean reportedLeading;
@@ -76,7 +79,10 @@ final class GroupNews {
         }
     }
 
-    /** Filters out repeated reports of an unreachable member, which occur when the leader's lease lapses briefly. */
+    /**
+     * Returns whether the listener should be notified of a member's reachability. The same report is not repeated
+     * within a minute; such repeats occur when the leader's lease lapses briefly.
+     */
     private boolean shouldNotify(String member, boolean answers, long nowNanos) {
         ReportedReachability before = members.get(member);
         if (before != null
@@ -88,13 +94,14 @@ final class GroupNews {
         return true;
     }
 
-    /** Notifies the listener without the grace period, if leadership has changed since the last notification. */
+    /** Notifies the listener at once if this node has gained or lost leadership since the last notification. */
     void notifyLeadershipChange() {
         events.execute(() -> {
             boolean leading = isLeading.getAsBoolean();
             if (leading != reportedLeading) {
                 reportedLeading = leading;
-                // The listener resets its state at each leadership change, even within one raft term.
+                // The listener forgets which members are unreachable at each leadership change, even within one raft
+                // term, so report those members again.
                 quorum.resetReportedReachability();
                 members.clear();
                 listener.leadershipChanged(leading);

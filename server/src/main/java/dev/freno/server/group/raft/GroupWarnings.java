@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically checks for clock skew between nodes, for a group that runs without this node, and for a full disk. Each
- * warning is logged once, when the problem begins.
+ * Periodically looks for three problems of a raft node: clock skew against other nodes, a running group that does not
+ * count this node as a member, and a full disk. Each warning is logged once, when the problem begins.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -37,12 +37,18 @@ final class GroupWarnings {
         this.directory = directory;
     }
 
-    /** Returns the warnings found by the last check, as sentences without a final period. */
+    /**
+     * Returns the warnings about clock skew, membership and disk space from the last refresh, as sentences without a
+     * final period.
+     */
     List<String> list() {
         return warnings;
     }
 
-    /** Starts a check for warnings on a separate thread, because the disk may hang. Does nothing if one is running. */
+    /**
+     * Refreshes the warnings on a separate thread, because reading the free disk space blocks if the disk hangs. Does
+     * nothing if a refresh is already running.
+     */
     void refreshInBackground() {
         if (isRefreshing.compareAndSet(false, true)) {
             RaftPeerClient.THREADS

@@ -14,10 +14,16 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the thread that delivers command results.
  */
 final class HungDisk {
-    /** The number of consecutive timed-out writes after which the leader resigns. One slow write is not enough. */
+    /**
+     * The number of consecutive timed-out test writes to the raft log after which the leader gives up leadership. One
+     * slow write does not prove that its disk hangs.
+     */
     private static final int FAILURES = 2;
 
-    /** The minimum time between two resignations. If all disks are overloaded, a new leader is no better. */
+    /**
+     * The minimum time between two leadership transfers because of a hanging disk. If the disks of all nodes are
+     * overloaded, a new leader is no better.
+     */
     private static final Duration PAUSE = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(HungDisk.class);

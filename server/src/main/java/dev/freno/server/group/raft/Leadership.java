@@ -38,14 +38,17 @@ import org.slf4j.LoggerFactory;
  *       results.
  * </ol>
  *
- * <p>A leader that stops gracefully writes a release note to the log, so that its successor need not wait.
+ * <p>A leader that stops gracefully writes a {@code Released} entry to the log, so that its successor need not wait.
  *
  * <p>Thread-safe. Ratis calls this class on its own threads and under its locks, so only {@link #leave} blocks.
  */
 final class Leadership implements Quorum.Events {
     private static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(2);
 
-    /** The longer lease of a single-node group, which has no rival leader. It still expires if the process freezes. */
+    /**
+     * The duration of the leader lease in a single-node group. It can be longer than usual because no other node can
+     * become leader, but it still expires if the process freezes.
+     */
     private static final Duration LEASE_ALONE = Duration.ofSeconds(3);
 
     private static final Duration ANSWERED_LATELY = Duration.ofSeconds(1);
@@ -109,7 +112,8 @@ final class Leadership implements Quorum.Events {
     }
 
     /**
-     * Returns whether {@code ForceLeadership} is set and still applies, because this node has not seen its group alive.
+     * Returns whether {@code ForceLeadership} is configured and still applies. It stops applying once this node has
+     * seen a leader or a majority of its group.
      */
     boolean mayBeForced() {
         return !forced.isOver();
@@ -130,7 +134,8 @@ final class Leadership implements Quorum.Events {
      * @param released whether the previous leader released its lease, so that there is no need to wait for its expiry
      */
     void onLeaderReady(boolean released) {
-        // Use each election time once. If Ratis did not report the election, the current time is a safe upper bound.
+        // Reset the recorded election time, so that a later term cannot reuse it. If Ratis did not report the election,
+        // use the current time, which only makes this node wait longer.
         long now = moments.now().nanos();
         long elected = electedNanos == LeaderLease.BEFORE_ALL ? now : electedNanos;
         electedNanos = LeaderLease.BEFORE_ALL;
@@ -147,7 +152,10 @@ final class Leadership implements Quorum.Events {
         }
     }
 
-    /** Returns whether this node is the elected raft leader and is not handing over. Its lease may not be valid yet. */
+    /**
+     * Returns whether this node is the elected raft leader and is not handing leadership over. The result may be true
+     * before the leader lease is valid.
+     */
     boolean mayLead() {
         return node.isLeaderReady() && lease.isOpen();
     }
@@ -160,7 +168,8 @@ final class Leadership implements Quorum.Events {
             return;
         }
         if (sole) {
-            // A node that already receives entries may become a voter at any time, so use the short lease.
+            // A new node that is already receiving log entries may become a voter at any time. Once there is such a
+            // node, use the short lease of a multi-node group.
             Duration holds = quorum.hasFollowers() ? Quorum.LEASE : LEASE_ALONE;
             lease.confirm(epoch, now.nanos() + holds.toNanos());
         } else {
@@ -190,7 +199,10 @@ final class Leadership implements Quorum.Events {
         stepAfter.accept(Duration.ZERO);
     }
 
-    /** Gives up leadership permanently. Blocks until another node is the leader, for at most two seconds. */
+    /**
+     * Gives up leadership permanently because this node is stopping, and transfers it to a follower if there is one.
+     * Blocks until another node is the leader, for at most two seconds.
+     */
     void leave() {
         if (forced.isValid()) {
             return;
@@ -239,7 +251,8 @@ final class Leadership implements Quorum.Events {
             LOG.info("{} gave leadership to {}, as was asked for", members.name(), node.leader());
             return;
         }
-        // A new announcement revokes the release note. Ratis rejects writes while a transfer is in progress, so retry.
+        // No follower became leader. Before leading again, announce this node in the raft log, which revokes the entry
+        // that released its lease. Ratis rejects writes while a transfer is in progress, so retry.
         while (node.isLeaderReady() && !Thread.currentThread().isInterrupted()) {
             if (commit(announcement)) {
                 LOG.warn("none of {} took over leadership; {} goes on", successors, members.name());
@@ -251,8 +264,8 @@ final class Leadership implements Quorum.Events {
     }
 
     /**
-     * Asks the followers, in the background, to take over leadership; this node stays leader if none does. No release
-     * note is written, so the successor waits until this node's lease has expired.
+     * Asks the followers, in the background, to take over leadership; this node stays leader if none does. The lease is
+     * not released in the raft log, so the successor waits until it has expired.
      */
     void resign() {
         RaftPeerClient.THREADS
@@ -270,7 +283,7 @@ final class Leadership implements Quorum.Events {
     /** Transfers leadership, and returns whether another node is now the leader. The lease must already have ended. */
     private boolean handOver(List<RaftPeerId> successors) {
         long deadline = moments.now().nanos() + HAND_OVER_LIMIT.toNanos();
-        // The successor finds this release note in its log, and need not wait for the lease to expire.
+        // Record in the raft log that the lease is released, so that the next leader need not wait for it to expire.
         boolean noted = commit(new LeaderNote.Released(members.name()));
         LOG.debug("{} to be succeeded by one of {}, release in the log: {}", members.name(), successors, noted);
 

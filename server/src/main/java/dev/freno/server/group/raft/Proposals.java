@@ -44,7 +44,10 @@ final class Proposals {
     private final Moments moments;
     private final Semaphore inFlightPermits;
 
-    /** One callback per command in flight, which completes that command as {@code Unknown} with a given reason. */
+    /**
+     * One callback for each raft command in flight. The callback ends its command with an unknown outcome and a given
+     * reason, for example when this node stops.
+     */
     private final Set<Consumer<String>> inFlight = ConcurrentHashMap.newKeySet();
 
     /**
@@ -108,7 +111,10 @@ final class Proposals {
         return node.isLeaderReady() ? propose(bytes) : CompletableFuture.completedFuture(new CommandResult.NoLeader());
     }
 
-    /** Appends a leader note to the raft log, and ignores the outcome. The state machine shows whether it committed. */
+    /**
+     * Appends a leader's announcement or lease release to the raft log, and ignores the outcome. Whether the entry was
+     * committed can be seen in the state machine.
+     */
     void note(LeaderNote note) {
         var _ = propose(LeaderNote.encode(note));
     }
@@ -160,7 +166,8 @@ final class Proposals {
         RaftException error = reply.getException();
         return switch (error) {
             case LeaderNotReadyException _, LeaderSteppingDownException _ -> new CommandResult.NoLeader();
-            // Ratis also reports this for logged commands when the leader steps down. They may still commit.
+            // Ratis also reports NotLeaderException for commands that are already in the log when the leader steps
+            // down. Such a command may still be committed, so its outcome is unknown.
             case NotLeaderException _ -> new CommandResult.Unknown("this node ceased to lead while it was under way");
             case StateMachineException refused -> new CommandResult.Refused(String.valueOf(refused.getMessage()));
             case null, default -> unknown(error);

@@ -37,7 +37,8 @@ public final class RaftAdmin {
     private static final int ROUNDS = 100;
 
     /**
-     * How many polls a new node may fail before it counts as down. A node is briefly unreachable while initializing.
+     * How many polls a node that is being added may leave unanswered before it counts as down. A new node is briefly
+     * unreachable while it initializes.
      */
     private static final int ROUNDS_TO_ANSWER = 10;
 
@@ -92,7 +93,7 @@ public final class RaftAdmin {
      *
      * @param address {@code host:port}; the port defaults to the raft port of the local configuration
      * @param progress receives progress messages for the operator
-     * @throws GroupChangeException if the change was not confirmed; the message says why, and what to do
+     * @throws GroupChangeException if the change was not confirmed; the message has the reason and the remedy
      */
     public void add(String address, Consumer<String> progress) throws GroupChangeException {
         InstanceKey added = parseAddress(address);
@@ -160,9 +161,10 @@ public final class RaftAdmin {
     }
 
     /**
-     * Removes a member from the raft group, even if it is down. If the member is the leader, it hands over first.
+     * Removes a member from the raft group, even if it is down. If the member is the leader, it transfers leadership
+     * first.
      *
-     * @throws GroupChangeException if the change was not confirmed; the message says why, and what to do
+     * @throws GroupChangeException if the change was not confirmed; the message has the reason and the remedy
      */
     public void remove(String address, Consumer<String> progress) throws GroupChangeException {
         InstanceKey removed = parseAddress(address);
@@ -170,7 +172,8 @@ public final class RaftAdmin {
         GroupReport.Leader leader = awaitStableLeader(report);
         Set<InstanceKey> members = leader.view().members();
         if (!members.contains(removed)) {
-            // Fail, because this may be a typo: the operator would go on to stop a node that is still a member.
+            // Removing a node that is not a member is an error, because the address may be mistyped: the operator would
+            // go on to stop a node that is still a member.
             throw new GroupChangeException(removed + " is no member: the group is " + members);
         }
         if (members.size() == 1) {
@@ -199,7 +202,7 @@ public final class RaftAdmin {
      * Does nothing if the target is already the leader.
      *
      * @param target the address of the new leader; null lets the current leader choose
-     * @throws GroupChangeException if the transfer was not confirmed; the message says why, and what to do
+     * @throws GroupChangeException if the transfer was not confirmed; the message has the reason and the remedy
      */
     public void transfer(@Nullable String target, Consumer<String> progress) throws GroupChangeException {
         InstanceKey wanted = target == null ? null : parseAddress(target);
@@ -223,8 +226,8 @@ public final class RaftAdmin {
             if (!answer.isEmpty() && !answer.equals("ok")) {
                 throw new GroupChangeException(before.address() + " refused: " + answer);
             }
-            // Failed gRPC calls throw unchecked exceptions. The leader may have stepped down before it could reply; the
-            // loop below finds out.
+            // Failed gRPC calls throw unchecked exceptions. The error is only logged, because the leader may have
+            // stepped down before it could reply; the polling below shows whether the transfer succeeded.
         } catch (IOException | RuntimeException e) {
             LOG.debug("no answer from {}", before.address(), e);
         }
@@ -285,8 +288,8 @@ public final class RaftAdmin {
                 Thread.currentThread().interrupt();
                 throw new GroupChangeException("interrupted; the change may still be made", e);
             } catch (ExecutionException e) {
-                // The leader gives up on a node that catches up too slowly. A retry continues from that node's
-                // progress.
+                // The raft leader aborts the membership change if the new node catches up too slowly. Retrying helps,
+                // because the node keeps the log entries that it has received.
                 if (attempt == ATTEMPTS || !(e.getCause() instanceof ReconfigurationTimeoutException)) {
                     throw new GroupChangeException(
                             "no confirmation that the group has changed from "

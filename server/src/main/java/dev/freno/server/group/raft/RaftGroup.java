@@ -69,7 +69,7 @@ public final class RaftGroup implements Group {
     private final LeaderNote.Announced announcement;
     private final DataDirectory directory;
 
-    /** Runs periodic tasks, such as lease renewal. These tasks must not block. */
+    /** The thread for periodic raft tasks, such as lease renewal. These tasks must not block. */
     private final Worker clock;
 
     /** Passes commands to Ratis. It is a separate thread because Ratis may block. */
@@ -111,7 +111,8 @@ public final class RaftGroup implements Group {
         announcement = new LeaderNote.Announced(members.name(), http);
         Parameters parameters = RatisSettings.parameters(settings);
         port = new RaftPeerClient(members, parameters);
-        // Keep this the last step that can fail, so that the directory's lock is not leaked.
+        // Opening the data directory locks it. Keep this the last step of the constructor that can fail, or the lock
+        // would never be released.
         directory = DataDirectory.open(settings.dataDir());
         clock = new Worker("freno-raft-clock", moments);
         sender = new Worker("freno-raft-sender", moments);
@@ -239,7 +240,8 @@ public final class RaftGroup implements Group {
     }
 
     /**
-     * Takes a snapshot if there are new commands. An idle group never reaches Ratis' threshold for automatic snapshots.
+     * Takes a raft snapshot if commands were applied since the last one. This is done periodically because a mostly
+     * idle group would take very long to reach Ratis' threshold for automatic snapshots.
      */
     private void takeSnapshot() {
         if (node.isAlive() && machine.hasUnsavedCommands()) {
@@ -307,7 +309,10 @@ public final class RaftGroup implements Group {
                 null);
     }
 
-    /** Returns the leader's announced HTTP address. Until then, assumes that the leader uses this node's HTTP port. */
+    /**
+     * Returns the HTTP address that the leader has announced in the raft log. Until the announcement arrives, the
+     * leader is assumed to use the same HTTP port as this node.
+     */
     private @Nullable InstanceKey leaderHttp(@Nullable String leader) {
         LeaderNote.Announced announced = machine.announced();
         InstanceKey own = announcement.http();

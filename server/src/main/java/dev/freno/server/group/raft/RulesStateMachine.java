@@ -64,7 +64,7 @@ import org.slf4j.LoggerFactory;
 public class RulesStateMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RulesStateMachine.class);
 
-    /** The number of log entries to wait before retrying a failed snapshot. */
+    /** After a raft snapshot could not be written, the number of further log entries to apply before trying again. */
     private static final int ENTRIES_BEFORE_RETRY = 1000;
 
     private static final long NO_TERM = -1;
@@ -81,8 +81,8 @@ public class RulesStateMachine extends BaseStateMachine {
     private volatile Rules inForce = Rules.NONE;
 
     /**
-     * The rules including uncommitted log entries on disk. A node with {@code ForceLeadership} uses these rules until
-     * the group has a leader; otherwise null.
+     * The rules that result from the whole raft log on disk, including uncommitted entries. A node with
+     * {@code ForceLeadership} uses them until the group has a leader. Null in all other cases.
      */
     private volatile @Nullable Rules logged;
 
@@ -120,7 +120,7 @@ public class RulesStateMachine extends BaseStateMachine {
         this.moments = moments;
     }
 
-    /** Returns the rules that were in force at the last {@link #refreshActiveRules}. */
+    /** Returns the rules that had not expired at the last call of {@link #refreshActiveRules}. */
     Rules rules() {
         return inForce;
     }
@@ -180,7 +180,8 @@ public class RulesStateMachine extends BaseStateMachine {
         Path snapshots = raftStorage.getStorageDir().getStateMachineDir().toPath();
         SnapshotStore store = new SnapshotStore(Files.createDirectories(snapshots));
         if (directory.isRenaming()) {
-            // A single node was renamed: seed its new group with the rules of its old group.
+            // This single node is restarting under a new raft address. Seed its new group with the rules of the old
+            // one.
             store.write(StoredGroup.rules(directory.renamed()));
         }
         RulesSnapshot found = store.restore(
@@ -289,7 +290,8 @@ public class RulesStateMachine extends BaseStateMachine {
                 releasedTerm = entry.getTerm();
             }
         } catch (UnreadableException | RuntimeException e) {
-            // Stop, because skipping the entry would make this node's rules diverge from the other nodes'.
+            // Stop this node, because skipping the log entry would make its rules diverge from those of the other
+            // nodes.
             String why = "cannot apply entry " + entry.getIndex() + " of the log: " + e.getMessage();
             onFatalError.accept(why);
             throw new IllegalStateException(why, e);
@@ -336,8 +338,8 @@ public class RulesStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Writes a snapshot of the rules. After a failure, the next 1000 entries are skipped, because Ratis would otherwise
-     * retry and log an error for every entry.
+     * Writes a raft snapshot of the rules. After a failure, no snapshot is attempted for the next 1000 log entries,
+     * because Ratis would otherwise retry and log an error for every entry.
      */
     @Override
     public long takeSnapshot() {
@@ -358,7 +360,10 @@ public class RulesStateMachine extends BaseStateMachine {
         return snapshot.index();
     }
 
-    /** Notifies the listener of a completed membership change. The joint configuration during a change is ignored. */
+    /**
+     * Notifies the listener of a completed change of the raft members. The joint configuration of old and new members,
+     * which exists during a change, is ignored.
+     */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto latest) {
         if (latest.getOldPeersCount() == 0) {
@@ -383,8 +388,9 @@ public class RulesStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Starts the leader lease. Ratis calls this before it counts the new term's first entry as applied, so the last
-     * applied entry shows whether the previous term's leader released its lease.
+     * Starts the leader lease when this node has become the raft leader. Ratis calls this method before it counts the
+     * new term's first entry as applied, so the last applied entry still belongs to the previous leader's term. If that
+     * leader released its lease, this node need not wait for the lease to expire.
      */
     @Override
     public void notifyLeaderReady() {

@@ -3,15 +3,15 @@
  * in a group of three nodes:
  *
  * <ol>
- *   <li>{@code RaftGroup.submit} accepts the command on the leader, and {@code Proposals} has Ratis append it to the
- *       logs of all members.
+ *   <li>{@code RaftGroup.submit} accepts the command on the leader, and {@code RaftCommandSubmitter} has Ratis append
+ *       it to the logs of all members.
  *   <li>When two nodes have the entry on disk, each node's {@code RulesStateMachine} applies it to the rules, and the
  *       operator gets the response.
  * </ol>
  *
- * <p>{@code Leadership} decides when a node may act as leader, and describes a failover. {@code RaftAdmin} inspects and
- * changes a group from outside. The subpackages are internal: {@code members} depends on {@code disk}, and both depend
- * on {@code ratis}.
+ * <p>{@code RaftLeadership} decides when a node may act as leader, and describes a failover. {@code RaftAdmin} inspects
+ * and changes a group from outside. The subpackages are internal: {@code members} depends on {@code disk}, and both
+ * depend on {@code ratis}.
  */
 @NullMarked
 package dev.freno.server.group.raft;

@@ -36,11 +36,15 @@ public final class DataDirectory implements AutoCloseable {
     private static final long MIN_FREE_BYTES = 4 << 20;
 
     /**
-     * A marker file that exists while this node is not yet a voter. It records whether the node rejoins automatically.
+     * The name of a marker file that exists while this node is joining a raft group and is not yet a voter. Its content
+     * records whether the node rejoins automatically or waits for {@code freno group add}.
      */
     private static final String JOINING_FILE = "joining";
 
-    /** The subdirectory with this node's former single-node group, kept until its rules are copied to the new group. */
+    /**
+     * The subdirectory for the raft data from the time when this node ran alone. It is kept until the rules in it have
+     * been copied to the group that the node joins.
+     */
     private static final String ALONE = "alone";
 
     /** The subdirectory with a single node's old raft data, kept while the node restarts under a new name. */
@@ -118,7 +122,8 @@ public final class DataDirectory implements AutoCloseable {
         lock.truncate(0);
         lock.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"), 0);
 
-        // Restrict existing files, which may be readable by others. The top directory keeps its permissions.
+        // Make existing raft files private too, because they may be readable by other users. The data directory itself
+        // keeps its permissions.
         try (Stream<Path> files = Files.walk(storage())) {
             Files.setPosixFilePermissions(path.resolve(LOCK_FILE), OWN_FILE);
             for (Path file : (Iterable<Path>) files::iterator) {
@@ -143,7 +148,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public @Nullable String diskSpaceWarning() {
         long free =
-                // A FileStore would need the mount point, which is not visible in a chroot.
+                // Use File.getUsableSpace, because a FileStore needs the mount point, which is not visible in a chroot.
                 path.toFile().getUsableSpace();
         if (free >= MIN_FREE_BYTES) {
             return null;
@@ -199,7 +204,10 @@ public final class DataDirectory implements AutoCloseable {
         deleteGroupDirectory(groupOfOne());
     }
 
-    /** Returns the directory with the old name's raft data, between {@link #beginRenaming} and {@link #endRenaming}. */
+    /**
+     * Returns the directory that holds a single node's old raft data while the node restarts under a new raft address,
+     * between {@link #beginRenaming} and {@link #endRenaming}.
+     */
     public Path renamed() {
         return path.resolve(RENAMED);
     }
@@ -213,7 +221,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Syncs the renamed node's new raft data and deletes the old data. Call once the new group is completely written.
+     * Completes the change of a single node's raft address: syncs the new raft data to disk, and deletes the old data.
+     * Call this once the new group is completely written.
      */
     public void endRenaming() throws IOException {
         try (Stream<Path> made = Files.walk(group())) {
@@ -226,8 +235,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Rolls back an interrupted renaming of the node. Nothing is lost, because the new group accepts no commands before
-     * {@link #endRenaming}.
+     * Rolls back an interrupted change of this node's raft address by restoring the old raft data. Nothing is lost,
+     * because the new group accepts no commands before {@link #endRenaming}.
      */
     public void undoRenaming() throws IOException {
         deleteGroup();
@@ -250,7 +259,9 @@ public final class DataDirectory implements AutoCloseable {
         sync(path);
     }
 
-    /** Returns whether this node started as a non-member, and has not become a voter since. */
+    /**
+     * Returns whether this node is still joining its raft group: it started as a non-member, and is not a voter yet.
+     */
     public boolean isJoining() {
         return Files.exists(path.resolve(JOINING_FILE));
     }

@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A raft log entry in which a leader announces itself or releases its lease. Like a command, a note starts with a
+ * A raft log entry in which a leader announces itself or releases its lease. Like a command, it starts with a
  * version byte and a kind byte; its format is the same in all versions. Strings are in Java's modified UTF-8 after a
  * two-byte length:
  *
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface LeaderNote {
     /**
-     * The format version of leader notes. It stays below the latest command version, so that older members can read it.
+     * The format version of a leader's announcement and lease release in the raft log. It stays below the latest
+     * version of the command format, so that members that run an older freno can read these entries.
      */
     int VERSION = RuleCommandCodec.WITHOUT_EXEMPTIONS;
 
@@ -26,7 +27,8 @@ public sealed interface LeaderNote {
     int RELEASED = 7;
 
     /**
-     * Announces a leader's name in the group and its HTTP address, which is null if the leader has none to announce.
+     * The raft log entry in which a leader announces its name and HTTP address, so that followers can forward requests
+     * to it. The address is null if the leader has none to announce.
      */
     record Announced(String leader, @Nullable InstanceKey http) implements LeaderNote {
         /** Serializes the announcement's fields, without the version and kind bytes. */
@@ -52,7 +54,7 @@ public sealed interface LeaderNote {
      */
     record Released(String leader) implements LeaderNote {}
 
-    /** Returns whether a raft log entry is a leader note rather than a rule command. */
+    /** Returns whether a raft log entry is a leader's announcement or lease release, rather than a rule command. */
     static boolean isNote(byte[] bytes) {
         return bytes.length > 1
                 && bytes[0] >= 1
@@ -77,9 +79,9 @@ public sealed interface LeaderNote {
     }
 
     /**
-     * Decodes a leader note from a raft log entry.
+     * Decodes a leader's announcement or lease release from a raft log entry.
      *
-     * @throws UnreadableException if the bytes are not exactly one valid note
+     * @throws UnreadableException if the bytes are not exactly one valid entry
      */
     static LeaderNote decode(byte[] bytes) throws UnreadableException {
         return StoredBytes.read(

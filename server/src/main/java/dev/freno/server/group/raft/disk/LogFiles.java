@@ -102,8 +102,7 @@ public final class LogFiles {
     }
 
     /**
-     * Returns the index from which the log is contiguous up to its end; {@link #lastIndex} + 1 if the log has no
-     * entries.
+     * Returns the first index of the raft log after its last gap, or {@link #lastIndex} + 1 if the log has no entries.
      */
     long firstIndex() {
         int i = segments.size() - 1;
@@ -127,7 +126,9 @@ public final class LogFiles {
         return upToIndex <= afterIndex || (!isEmpty() && firstIndex() <= afterIndex + 1 && upToIndex <= lastIndex());
     }
 
-    /** Reads all log entries after the last gap in the log. */
+    /**
+     * Reads all entries of the raft log. If an interrupted purge has left a gap, only the entries after it are read.
+     */
     List<LogEntryProto> entries() throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         for (Segment segment : segments) {

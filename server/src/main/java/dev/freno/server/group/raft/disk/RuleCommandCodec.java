@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   3:  host string, expiry long, origin
  *   4:  host string, origin
  *   5:  at long
- *   6, 7: notes of a leader, see LeaderNote
+ *   6, 7: entries of a leader, see LeaderLogEntry
  *   8:  app string, present byte (1 store), [store string], expiry long, origin: exempt
  *   9:  as 2: unexempt
  * </pre>
@@ -203,8 +203,9 @@ public final class RuleCommandCodec {
     }
 
     /**
-     * Applies an encoded command with the rule limits of the freno version that wrote it. Format version 1 reserved no
-     * slots for throttles that block an app completely.
+     * Applies an encoded command to the rules, with the limits of the freno version that wrote the command, so that
+     * replaying the log gives the original result. Format version 1 reserved no room for throttles that block an app
+     * completely.
      */
     public static Rules.Change apply(Rules rules, byte[] command) throws UnreadableException {
         return rules.apply(decode(command), command[0] == WITHOUT_ORIGINS ? 0 : Rules.KEPT_FOR_WHOLE_THROTTLES);

@@ -66,7 +66,7 @@ final class SegmentBytes {
         return entries;
     }
 
-    /** Returns the byte offset at which the segment's leading intact entries end. */
+    /** Returns the byte offset in a raft log segment at which the intact entries end, and zeros or damage begin. */
     int intactLength() {
         return intactLength;
     }
@@ -76,7 +76,10 @@ final class SegmentBytes {
         return hasHeader(bytes) ? isZeroFrom(intactLength) : hasHeader();
     }
 
-    /** Returns whether an intact entry follows the first damage, which rules out a torn write as the cause. */
+    /**
+     * Returns whether an intact log entry follows the first damaged one. If so, the damage is not a torn write, which
+     * can only affect the end of the segment.
+     */
     boolean hasIntactEntryAfterDamage() {
         for (int at = intactLength + 1; at < bytes.length; at++) {
             if (looksLikeEntry(at) && entryEnd(at) > 0) {

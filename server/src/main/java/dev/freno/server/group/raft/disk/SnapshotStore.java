@@ -88,7 +88,8 @@ public record SnapshotStore(Path directory) {
             }
         }
 
-        // The log must continue right after the intact snapshot, and reach at least the newest snapshot's index.
+        // To lose no rule, the raft log must continue right after the intact snapshot, and must reach at least the
+        // index of the newest snapshot, even if that one is damaged.
         long from = found == null ? -1 : found.index();
         long needed = newestFirst.isEmpty() ? -1 : newestFirst.getFirst().index();
         if (!log.covers(from, needed) || (!log.isEmpty() && log.firstIndex() > from + 1)) {

@@ -13,7 +13,7 @@ import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the fields that commands, leader notes and snapshots have in common. The format is binary and big-endian,
+ * Encodes the fields that raft log entries and snapshots have in common. The format is binary and big-endian,
  * with strings in Java's modified UTF-8 after a two-byte length:
  *
  * <pre>
@@ -64,8 +64,8 @@ final class StoredBytes {
     }
 
     /**
-     * Reads the bit mask of the optional fields that follow. An unknown bit is an error, as its field cannot be
-     * skipped.
+     * Reads the byte whose bits mark which optional fields follow in a log entry or snapshot. An unknown bit is an
+     * error, because the length of its field is unknown and the field cannot be skipped.
      */
     static int readPresent(DataInputStream in, int supportedBits) throws IOException {
         int present = in.readUnsignedByte();

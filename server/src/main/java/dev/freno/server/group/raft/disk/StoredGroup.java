@@ -41,7 +41,10 @@ public final class StoredGroup {
         return new RulesSnapshot(0, index, rules, null);
     }
 
-    /** Returns the members in the stored log's latest configuration entry, or else the last committed members. */
+    /**
+     * Returns the raft members according to the latest configuration entry in the log on disk. If the log has no such
+     * entry, returns the last committed members.
+     */
     public static Set<InstanceKey> members(Path group) throws IOException {
         List<LogEntryProto> entries = LogFiles.examine(group.resolve("current")).entries();
         for (LogEntryProto entry : entries.reversed()) {

@@ -7,8 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Thrown when the stored raft data is unusable, and starting anyway would lose rules. The message tells the operator
- * what to do.
+ * Thrown when the stored raft data is unusable, and starting anyway would lose rules. The message includes the remedy.
  */
 public final class StoredStateException extends IOException {
     StoredStateException(String message) {

@@ -1,11 +1,11 @@
 /**
  * The files in a node's raft data directory, and their formats. Every version of freno reads what earlier versions
- * wrote. Data that cannot be read reliably stops the node, with a message that tells the operator what to do.
+ * wrote. Data that cannot be read reliably stops the node, with a message that includes the remedy.
  *
  * <ul>
- *   <li>Formats: {@code RuleCommandCodec} and {@code LeaderNote} for log entries, and {@code RulesSnapshot}.
- *   <li>Files: {@code DataDirectory}, {@code SnapshotStore}, and the Ratis log, which {@code LogFiles} validates before
- *       Ratis opens it.
+ *   <li>Formats: {@code RuleCommandCodec} and {@code LeaderLogEntry} for log entries, and {@code RulesSnapshot}.
+ *   <li>Files: {@code RaftDataDirectory}, {@code SnapshotStore}, and the Ratis log, which {@code RaftLogFiles}
+ *       validates before Ratis opens it.
  * </ul>
  *
  * <p>For example, a node finds {@code snapshot.3_2000} damaged at its start. If {@code snapshot.3_1000} is intact and

@@ -33,11 +33,15 @@ import java.util.Set;
  */
 final class Admission {
     /**
-     * How many consecutive polls a majority of empty nodes waits for unreachable nodes before bootstrapping a group.
+     * If a majority of the nodes have no raft data and the rest are unreachable, the number of consecutive polls after
+     * which the majority bootstraps a new group without the rest.
      */
     static final int ROUNDS_FOR_SILENT = 40;
 
-    /** How many polls a node delays the bootstrap of a new group, so that the other nodes also see that it is empty. */
+    /**
+     * For how many polls a node delays the bootstrap of a new raft group, so that the other nodes can observe that it
+     * has no data either. Otherwise they would conclude that they had lost theirs.
+     */
     static final int ROUNDS_TO_BE_SEEN = 10;
 
     private final Membership configured;
@@ -57,10 +61,12 @@ final class Admission {
         /** Start raft with an empty member list and wait to be added, once a majority has confirmed the leader. */
         record Join(GroupReport.Leader leader) implements Step {}
 
-        /** Poll the group again later; the obstacle is temporary. */
+        /**
+         * The node cannot enter its raft group yet, for example during an election, and polls the group again later.
+         */
         record Await(String why) implements Step {}
 
-        /** Poll the group again later, and warn that an operator must intervene. */
+        /** The node cannot enter its raft group until an operator intervenes. It logs a warning, and keeps polling. */
         record Stuck(String why) implements Step {}
     }
 
@@ -83,7 +89,10 @@ final class Admission {
         return awaitOrBootstrap(empty, report);
     }
 
-    /** Bootstraps a group whose nodes are all new. No delay is needed if a majority requires every node anyway. */
+    /**
+     * Returns the step for a group in which no node had raft data: bootstrap it, usually after a short delay. The delay
+     * is skipped if another node has already bootstrapped, or if a majority requires every node anyway.
+     */
     private Step bootstrapWithAllNodes(GroupReport report) {
         boolean atOnce =
                 report.hasMember() || configured.majority() == configured.all().size();
@@ -141,8 +150,8 @@ final class Admission {
     }
 
     /**
-     * Lists why each node is unreachable. A running node may be unreachable too, for example over an untrusted
-     * certificate.
+     * Lists why each node is unreachable. A running node may be unreachable too, for example because its certificate is
+     * not trusted.
      */
     private static String describeUnreachable(List<InstanceKey> silent, GroupReport report) {
         List<String> reasons = new ArrayList<>();

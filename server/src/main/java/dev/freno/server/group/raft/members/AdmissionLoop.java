@@ -85,7 +85,10 @@ final class AdmissionLoop implements AutoCloseable {
         }
     }
 
-    /** Takes the next admission step, and returns whether this node now runs raft, possibly still as a non-voter. */
+    /**
+     * Takes the next step towards entering the raft group, and returns whether this node now runs raft, possibly still
+     * as a non-voter.
+     */
     private boolean hasEntered() throws IOException {
         Admission.Step step = admission.next(look());
         if (!closed) {
@@ -95,7 +98,8 @@ final class AdmissionLoop implements AutoCloseable {
     }
 
     /**
-     * Returns whether this node has become a voter and has learned so. A returning member asks the leader to add it.
+     * Returns whether this node has finished joining: both the leader and this node list it as a voter. A former member
+     * that lost its data asks the leader to add it again; a new node waits for {@code freno group add}.
      */
     private boolean hasJoined() throws IOException {
         GroupReport report = look();
@@ -152,8 +156,8 @@ final class AdmissionLoop implements AutoCloseable {
     }
 
     /**
-     * Queries the other nodes. If the leader lists this node as a member, first copies the rules of this node's former
-     * single-node group to the leader, because this node will forward checks there.
+     * Queries the raft state of the other nodes. If this node used to run alone and the leader lists it as a member,
+     * its old rules are also copied to the leader, because this node will forward its checks there.
      */
     private GroupReport look() throws IOException {
         GroupReport report = port.look(configured.others());
@@ -236,8 +240,8 @@ final class AdmissionLoop implements AutoCloseable {
     }
 
     /**
-     * Returns the leader among the other nodes, with its state after a majority has confirmed it; null if there is
-     * none.
+     * Returns the raft leader among the other nodes, with its state after a majority has confirmed its leadership.
+     * Returns null if there is no confirmed leader.
      */
     static GroupReport.@Nullable Leader provenLeader(Membership configured, RaftPeerClient port) {
         GroupReport.Leader leader = port.look(configured.others()).leader();

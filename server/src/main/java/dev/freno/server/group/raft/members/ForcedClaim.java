@@ -24,16 +24,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code ForceLeadership}: this node acts as leader without an election, but only while the rest of the
- * group is down. The claim ends until the next restart as soon as this node sees a leader or a majority. The node polls
- * the other members at its start and then every second, and watches their incoming raft messages, so it notices an
- * election before another node acts as leader.
+ * group is down. As soon as this node sees a leader or a majority, forced leadership ends until the next restart. The
+ * node polls the other members at its start and then every second, and watches their incoming raft messages, so it
+ * notices an election before another node acts as leader.
  *
  * <p>Thread-safe. Only {@link #pollMembers} blocks, for at most two seconds.
  */
 public final class ForcedClaim {
     public static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** How long one poll keeps forced leadership valid. A process that was frozen for longer must poll again first. */
+    /**
+     * How long forced leadership stays valid after a poll of the other members. A process that was frozen for longer
+     * must poll again before it acts as leader, because the group may have elected one meanwhile.
+     */
     private static final Duration HOLDS = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(ForcedClaim.class);
@@ -60,7 +63,8 @@ public final class ForcedClaim {
     }
 
     /**
-     * Returns whether forced leadership no longer applies: it is not configured, or this node has seen its group alive.
+     * Returns whether {@code ForceLeadership} does not apply: it is not configured, or this node has since seen a
+     * leader or a majority of its group.
      */
     public boolean isOver() {
         return isOver;

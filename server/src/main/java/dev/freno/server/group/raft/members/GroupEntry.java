@@ -65,7 +65,8 @@ public final class GroupEntry implements AutoCloseable {
         }
         new OwnAddress(configured.listen(), InetAddress::getByName, Thread::sleep).await();
         try {
-            // The stored data may be from a single-node group, or from an interrupted catch-up.
+            // Before Ratis opens the stored raft data, migrate the data of a former single-node group, discard the data
+            // of an interrupted catch-up, and refuse an outdated backup.
             SingleNodeMigration before = new SingleNodeMigration(configured, directory, port, moments);
             before.adaptToConfiguration();
             AdmissionLoop.dropPartialCopy(configured, directory, port);
@@ -130,8 +131,9 @@ public final class GroupEntry implements AutoCloseable {
     }
 
     /**
-     * Compares the stored raft membership, which takes precedence, with the configured one. A difference is logged as a
-     * warning, and is fatal if the stored membership lacks this node or the other members cannot reach it.
+     * Compares the raft members stored on disk, which take precedence, with those in {@code RaftNodes}. A difference is
+     * logged as a warning. It is fatal if the stored members do not include this node, or if this node listens only on
+     * loopback, where the others cannot reach it.
      */
     static void checkStoredMembership(Membership configured, Set<InstanceKey> stored, DataDirectory directory)
             throws GroupStartException {
@@ -172,7 +174,7 @@ public final class GroupEntry implements AutoCloseable {
                 e);
     }
 
-    /** Stops the background search for the group. The raft server keeps running. */
+    /** Stops this node's background attempts to join its raft group. The raft server keeps running. */
     @Override
     public void close() {
         if (admission != null) {

@@ -29,7 +29,9 @@ import org.slf4j.LoggerFactory;
  * {@link #findGroupWithoutThisNode} blocks.
  */
 public final class KnownMembers {
-    /** Every this many polling rounds, all members are queried again, including those whose details are cached. */
+    /**
+     * Once in this many polling rounds, all raft members are queried again, including those whose details are cached.
+     */
     private static final int FULL_REFRESH_ROUNDS = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
@@ -105,9 +107,9 @@ public final class KnownMembers {
     }
 
     /**
-     * Returns why exemptions must not be written to the log now, or null if they may. A member that cannot read
-     * exemptions would stop. A member that is down counts with its last reported format; if it never reported one, it
-     * is ignored.
+     * Returns the reason why a command that exempts an app must not be written to the raft log now, or null if it may.
+     * A member that runs an older freno would stop when it reads such an entry. A member that is down counts with the
+     * log format that it last reported; if it never reported one, it is ignored.
      */
     public @Nullable String whyNoExemptions() {
         Map<String, Quorum.Progress> followers = quorum.progress();

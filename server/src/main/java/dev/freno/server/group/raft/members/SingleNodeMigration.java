@@ -58,7 +58,8 @@ record SingleNodeMigration(Membership configured, DataDirectory directory, RaftP
                 && directory.hasGroup()
                 && StoredGroup.isEmpty(directory.group())
                 && (configured.isSole() || port.look(configured.others()).isBeginning())) {
-            // The group that this node was joining is gone, and this node has acknowledged no entries.
+            // The raft group that this node was joining no longer exists. This node has acknowledged no log entries, so
+            // its data can be deleted safely.
             directory.deleteGroup();
         }
         if (configured.isSole() && directory.isJoining() && !directory.hasGroup()) {
@@ -67,7 +68,8 @@ record SingleNodeMigration(Membership configured, DataDirectory directory, RaftP
         if (configured.isSole() && isSetAside() && !directory.hasGroup()) {
             directory.takeGroupBack();
         }
-        // Check the small membership file first, to avoid reading the log of a multi-node group.
+        // Only the data of a single-node group needs migrating. Read the small membership file first, so that the log
+        // of a multi-node group need not be read.
         if (!directory.hasGroup()
                 || directory.isJoining()
                 || StoredGroup.committedMembers(directory.group()).size() != 1) {
@@ -95,7 +97,10 @@ record SingleNodeMigration(Membership configured, DataDirectory directory, RaftP
         }
     }
 
-    /** Waits until the renamed node's new group has its rules and membership on disk, then deletes the old data. */
+    /**
+     * Completes the change of a single node's raft address: waits until the new group has its rules and membership on
+     * disk, then deletes the old data.
+     */
     void endRenaming() throws IOException {
         long deadline = moments.now().nanos() + ELECTION.toNanos();
         while (StoredGroup.committedMembers(directory.group()).isEmpty()) {

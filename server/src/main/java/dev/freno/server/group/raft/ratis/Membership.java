@@ -59,7 +59,10 @@ public record Membership(InstanceKey self, List<InstanceKey> all, InstanceKey li
         return !listen.equals(self);
     }
 
-    /** Returns the address to connect to for a member: its name, or the listen address if the member is this node. */
+    /**
+     * Returns the address at which to connect to a raft member: its raft address or, for this node itself, the address
+     * that its raft port is bound to.
+     */
     InstanceKey connectAddress(InstanceKey node) {
         return node.equals(self) ? listen : node;
     }

@@ -26,7 +26,7 @@ public final class PeerReconnector {
         this.quorum = quorum;
     }
 
-    /** Reconnects to the members that were unresponsive at both this check and the previous one. */
+    /** Reconnects to the raft members that were unresponsive at both this call and the previous one. */
     public void reconnect() {
         if (!node.takesPart() || !node.isAlive()) {
             return;

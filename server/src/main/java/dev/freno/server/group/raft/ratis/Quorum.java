@@ -57,7 +57,10 @@ public final class Quorum {
         /** Called when this leader starts replicating to a node, which may become a voter. */
         void followerJoined();
 
-        /** Called when a majority has confirmed that no other leader had been elected by {@code sinceNanos}. */
+        /**
+         * Called when a majority of the raft members has confirmed this leader. The confirmation proves that no other
+         * leader had been elected by {@code sinceNanos}.
+         */
         void followed(long sinceNanos);
     }
 
@@ -78,7 +81,10 @@ public final class Quorum {
         private final LogAppender appender;
         private final long term;
 
-        /** The times of recent lease renewal requests, keyed by the call id of the first message sent after each. */
+        /**
+         * The times of recent lease renewal requests, keyed by the Ratis call id of the first message sent to this
+         * follower after each request. A reply's call id thus shows which renewal it confirms.
+         */
         private final NavigableMap<Long, Long> renewalRequests = new TreeMap<>();
 
         private long followedNanos = LeaderLease.BEFORE_ALL;

@@ -55,7 +55,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
-    // A client that never completes its handshake occupies a connection for this long.
+    // The TLS handshake timeout of the raft port. A client that never completes its handshake occupies a connection for
+    // this long.
     private static final int HANDSHAKE_SECONDS = 20;
     private static final long SNAPSHOT_TIMEOUT_MILLIS = 30_000;
 
@@ -257,8 +258,8 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Asks another node to start an election immediately. If the log contains a release note, this node's lease must
-     * already have ended.
+     * Asks another node to start an election immediately, so that it becomes the raft leader. If this node has released
+     * its lease in the raft log, the lease must already have ended.
      *
      * @param limit the timeout after which the transfer fails, and this node remains the Ratis leader
      */
@@ -286,7 +287,7 @@ public final class RaftNode implements AutoCloseable {
         }
         // Close in the background: after closing its files, Ratis waits three seconds for each unreachable node.
         Thread end = Thread.ofPlatform().name("freno-raft-end").daemon().start(() -> shutDownServer(loop));
-        // Poll, because a failed server closes its files on a thread that cannot be joined.
+        // Poll until Ratis has closed its files, because a failed server closes them on a thread that cannot be joined.
         Duration left = CLOSE_FILES;
         while (!isClosed() && left.isPositive()) {
             LockSupport.parkNanos(POLL.toNanos());

@@ -158,8 +158,9 @@ public final class RaftPeerClient {
     }
 
     /**
-     * Returns the highest commit index that any other member remembers for this node, or −1 if none does. Members lose
-     * this information when they restart.
+     * Returns the highest raft commit index that any other member has recorded for this node, or −1 if none has. If
+     * this node's log ends before that index, its data is an outdated backup. Members lose this information when they
+     * restart.
      */
     public long committedBefore(Collection<InstanceKey> others) {
         return askAll(others, this::rememberedCommit).values().stream()
@@ -174,7 +175,8 @@ public final class RaftPeerClient {
             ByteString self = configured.id().toByteString();
             return call(
                     other,
-                    // Wait long: after a timeout, an outdated backup would go undetected and could lose rules.
+                    // Use the long timeout: if the query times out, a start from an outdated backup goes undetected and
+                    // could lose rules.
                     ASK_PATIENTLY,
                     client ->
                             client

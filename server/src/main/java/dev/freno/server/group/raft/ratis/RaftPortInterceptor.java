@@ -37,7 +37,10 @@ import org.slf4j.LoggerFactory;
 final class RaftPortInterceptor implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(RaftPortInterceptor.class);
 
-    /** The election RPCs. They are unary, so gRPC runs their handlers when the caller half-closes the call. */
+    /**
+     * The names of Ratis' election RPCs, which must not run concurrently with log appends. They are unary calls, so
+     * gRPC runs their handlers when the caller half-closes the call.
+     */
     private static final Set<String> VOTES = Set.of("requestVote", "startLeaderElection");
 
     /**
@@ -87,8 +90,8 @@ final class RaftPortInterceptor implements ServerInterceptor {
                                 + " raft port");
                     }
                 } else if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() == 0) {
-                    // Heartbeats write nothing and bypass the lock, so that they still arrive while a snapshot is
-                    // written.
+                    // Raft heartbeats write nothing, so they skip the lock that serializes appends and votes. They must
+                    // still arrive while a snapshot is being written.
                     super.onMessage(message);
                 } else {
                     runUnderLock(() -> super.onMessage(message));
@@ -150,8 +153,8 @@ final class RaftPortInterceptor implements ServerInterceptor {
             if (reply.getResult() == AppendResult.SUCCESS && reply.getMatchIndex() > kept) {
                 close(Status.UNAVAILABLE.withDescription("not on disk yet"), new Metadata());
             } else if (reply.getFollowerCommit() > kept) {
-                // Cap the commit index at the flushed index. Peers remember this value, and after a failed write they
-                // would mistake this node's data for an outdated backup.
+                // Never report a commit index above the last entry on disk. The other nodes remember the reported
+                // index, and after a failed write this node's data would be mistaken for an outdated backup.
                 super.sendMessage((A) reply.toBuilder().setFollowerCommit(kept).build());
             } else {
                 super.sendMessage(message);

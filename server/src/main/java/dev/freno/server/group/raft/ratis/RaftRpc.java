@@ -32,7 +32,8 @@ final class RaftRpc implements RpcType {
     }
 
     /**
-     * Adds the server's gRPC factory, which reports followers' replies to the quorum. Set all other parameters first.
+     * Adds the gRPC factory for this node's raft server to the Ratis parameters. The factory reports the followers'
+     * replies for the leader lease. Set all other parameters first.
      */
     static void prepare(Parameters parameters, Quorum quorum, Moments moments) {
         parameters.put(FACTORY, new ServerFactory(parameters, quorum, moments), GrpcFactory.class);

@@ -78,7 +78,7 @@ public final class RatisSettings {
         GrpcConfigKeys.setUseEpoll(properties, false); // A few messages per second do not justify native epoll.
         RaftServerConfigKeys.ThreadPool.setProxySize(properties, 1);
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1);
-        // Two threads, so that a blocked command does not block reads.
+        // Two threads for client requests, so that a blocked command does not block reads.
         RaftServerConfigKeys.ThreadPool.setClientSize(properties, 2);
         configureElections(properties, members.isSole(), tuning.electionTimeout());
         configureLog(properties, storage, tuning);
@@ -112,8 +112,9 @@ public final class RatisSettings {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, time(first.multipliedBy(3)));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, time(Duration.ofSeconds(1)));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        // The default of 10 s keeps a former leader out of elections for that long. A single node gains nothing by
-        // stepping down, but still needs a finite value, because it may get followers while it runs.
+        // Shorten the time for which a leader that has stepped down stays out of elections; the default is 10 s. A
+        // single node gains nothing by stepping down, but still needs a finite value, because it may get followers
+        // while it runs.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, time(Duration.ofSeconds(sole ? 30 : 1)));
         // By default, a JVM pause of one minute closes the raft server but leaves the process running.
@@ -138,16 +139,18 @@ public final class RatisSettings {
         // Keep the log back to the previous snapshot, which is the fallback if the newest one is damaged. Commands in
         // flight can put more entries than the threshold between two snapshots.
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 3L * threshold);
-        // With this option on, a follower that gets resent and new entries while still writing the first batch
-        // acknowledges all of them but stores only the first batch. The rest would be lost with the leader.
+        // Disable the composing of AppendEntries requests. With it, a follower that gets resent and new entries while
+        // still writing the first batch acknowledges all of them but stores only the first batch. The rest would be
+        // lost if the leader failed.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
-        // Ratis' metadata entry after each commit would double the writes and fsyncs.
+        // Disable the metadata entry that Ratis logs after each commit, because it would double the writes and fsyncs.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("256KB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("64KB"));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("128KB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("64KB"));
-        // Retry every 100 ms. By default, a node that was down for long is retried only every five seconds.
+        // Retry an unreachable follower every 100 ms. By default, Ratis retries a node that was down for long only
+        // every five seconds.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms," + Integer.MAX_VALUE);
     }
 

@@ -84,7 +84,8 @@ public final class CertificateWatch {
                                     ? " expires on " + day + ". After that, " + consequence
                                     : " expired on " + day + ", so " + consequence);
         } catch (PemException e) {
-            LOG.debug("{} cannot be used", certificate, e); // the next handshake warns
+            // An unusable certificate file causes a warning at the next TLS handshake.
+            LOG.debug("{} cannot be used", certificate, e);
             return null;
         }
     }

@@ -175,8 +175,9 @@ public final class ConfigReload implements AutoCloseable {
     }
 
     /**
-     * Whether a store that is served would disappear while the files contain an ignored setting, such as a misspelled
-     * section of {@code Stores}. {@code /check-if-exists} would then answer 200 for that store.
+     * Returns whether a reload would remove a running store while the files contain an ignored setting, such as a
+     * misspelled section of {@code Stores}. Such a reload is rejected, because {@code /check-if-exists} would then
+     * answer 200 for that store.
      */
     private boolean dropsStoreByMistake(ConfigResult.Loaded loaded) {
         Set<StoreKey> latest = loaded.config().stores().stream()

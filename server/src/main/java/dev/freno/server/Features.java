@@ -15,8 +15,8 @@ import dev.freno.server.features.writers.WritersType;
 import java.util.List;
 
 /**
- * Lists all features of a node besides answering checks. Each can be removed with its package, and the rest still
- * works.
+ * Lists all features of a node other than answering checks, such as metrics, history and webhooks. Each feature can be
+ * removed together with its package, and the rest of the node still works.
  */
 public final class Features {
     public static final List<FeatureType> ALL = List.of(

@@ -112,7 +112,7 @@ public final class FrenoServer implements AutoCloseable {
         int checkLoops = HttpApi.defaultLoops(cores);
         Vertx vertx = createVertx(checkLoops + 1, moments, toStop);
         ForcedLeadership.warn(config.group(), vertx, ForcedLeadership.INTERVAL);
-        // Events go to the log and to the features, which stop last.
+        // Register the features first, so that they stop last and still receive the events of all other components.
         String name = NodeAddresses.name(config);
         RunningFeatures features = toStop.add("features", new RunningFeatures());
         EventBus events = new EventBus(name, moments);
@@ -217,7 +217,8 @@ public final class FrenoServer implements AutoCloseable {
             System.setProperty(ttl, "2");
         }
         String unknownTtl = "networkaddress.cache.negative.ttl";
-        if ("10".equals(Security.getProperty(unknownTtl))) { // the JDK's default
+        // 10 seconds is the JDK's default, so the operator has not set this property.
+        if ("10".equals(Security.getProperty(unknownTtl))) {
             Security.setProperty(unknownTtl, "1");
         }
     }

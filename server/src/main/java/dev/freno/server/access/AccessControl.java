@@ -77,7 +77,10 @@ public final class AccessControl implements AutoCloseable {
         passwords.keep(settings.users().keySet());
     }
 
-    /** Returns the token for {@link LocalAccess}, which grants at least the level observe until this node stops. */
+    /**
+     * Returns the token that commands on this machine read from the state directory (see {@link LocalAccess}). The
+     * token grants at least the access level {@code observe}, until this node stops.
+     */
     public String localToken() {
         return localToken;
     }

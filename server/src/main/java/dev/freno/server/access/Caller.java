@@ -21,7 +21,7 @@ public record Caller(@Nullable String name, AccessLevel level, Set<String> apps,
         CLIENT,
         /** An authenticated node of the group has forwarded the request, with the caller's identity. */
         NODE,
-        /** The client has presented this node's local token, which is not valid on other nodes. */
+        /** The client has presented the token from this node's state directory, which is not valid on other nodes. */
         LOCAL_TOKEN
     }
 

@@ -51,7 +51,8 @@ public final class CheckCounters {
     private static final String GONE = "";
 
     /**
-     * The key under which the counts of removed stores are kept, so that they are not attributed to {@code unknown}.
+     * A placeholder store under which the check counts of removed stores are kept, so that they are not added to the
+     * counts of unconfigured ({@code unknown}) stores.
      */
     private static final StoreKey REMOVED = new StoreKey("removed", "removed");
 
@@ -60,7 +61,10 @@ public final class CheckCounters {
     private final Stores stores;
     private final Map<Pair, Tally> tallies = new ConcurrentHashMap<>();
 
-    /** The final check counts of removed stores, by app, and of all evicted apps, under {@link #GONE}. */
+    /**
+     * The check counts that remain in the totals after a store was removed or an idle app was evicted. Removed stores
+     * are kept by app, and all evicted apps together under {@link #GONE}.
+     */
     private final Map<Pair, Tally> retired = new HashMap<>();
 
     /** The apps that have their own check counters, excluding {@code other}. */
@@ -190,7 +194,8 @@ public final class CheckCounters {
 
     private synchronized Tally newTally(String app, @Nullable StoreKey store) {
         boolean hasOwnCounters = hasRoom(app, store);
-        // No real count is -1, so the next review records the app as active, even if none of its checks was counted.
+        // Start the app's check count at -1, which differs from every real count, so that the next search for idle apps
+        // records this app as active.
         if (hasOwnCounters && apps.putIfAbsent(app, new Activity(-1, 0)) == null) {
             tallies.put(new Pair(app, null), new Tally());
         }
@@ -202,7 +207,7 @@ public final class CheckCounters {
         return existing == null ? added : existing;
     }
 
-    /** Retires the check counters of stores that a reload has removed. */
+    /** Removes the check counters of stores that a reload has removed. Their counts stay in the totals. */
     public synchronized void storesChanged() {
         retire(pair -> pair.store != null && stores.find(pair.store) == null, pair -> new Pair(pair.app, REMOVED));
     }
@@ -294,7 +299,8 @@ public final class CheckCounters {
     public synchronized void addTo(Map<String, Number> vars) {
         for (Map<Pair, Tally> all : List.of(tallies, retired)) {
             all.forEach((pair, tally) -> {
-                // A client may name its app "any", which is also the name of the total.
+                // The variable check.any is the total over all apps. If a client names its app "any", add its checks
+                // only once.
                 boolean isTotal = pair.app.equals(GONE) || (pair.app + ".").startsWith(ANY + ".");
                 for (String app : isTotal ? List.of(ANY) : List.of(ANY, pair.app)) {
                     add(vars, "check." + app, tally);

@@ -122,8 +122,8 @@ public final class RecentApps {
     }
 
     /**
-     * Returns the time of each app's last check in epoch seconds, by its {@linkplain AppName#folded folded} name and by
-     * each more general app name that covers it. The map is rebuilt at most once a second.
+     * Returns the time of each app's last check in epoch seconds, by {@linkplain AppName#folded normalized} app name. A
+     * check of {@code batch:archive} also counts for {@code batch}. The map is rebuilt at most once a second.
      *
      * @return null if the cache is full, so that an app may be missing
      */

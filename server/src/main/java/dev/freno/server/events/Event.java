@@ -230,7 +230,10 @@ public sealed interface Event {
             return textWith(why.text());
         }
 
-        /** Describes the failure by its known cause only, because the full error text may name database accounts. */
+        /**
+         * Describes the host's failure for the event journal and webhooks. The server's error text is omitted, because
+         * it may name database accounts; only the diagnosed cause is shown.
+         */
         @Override
         public String textForOthers(String node) {
             Cause cause = why.cause();
@@ -333,7 +336,10 @@ public sealed interface Event {
             return EventText.outcome(outcome) + EventText.of(command) + EventText.by(command.origin());
         }
 
-        /** Omits the command's sender and reason, because an event entry has separate fields for them. */
+        /**
+         * Describes the rule command for the event journal and webhooks, without its sender and reason, which an event
+         * entry has in separate fields.
+         */
         @Override
         public String textForOthers(String node) {
             return EventText.outcome(outcome) + EventText.of(command);

@@ -46,7 +46,7 @@ public final class EventBus implements Events {
 
     private record EarlyEvent(Event event, Entry entry) {}
 
-    /** @param node this node's name in its group */
+    /** Creates an event bus that labels each event with {@code node}, this node's name in its group. */
     public EventBus(String node, Moments moments) {
         this.node = node;
         this.moments = moments;

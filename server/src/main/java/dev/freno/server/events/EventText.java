@@ -126,7 +126,10 @@ public final class EventText {
         return app + " is throttled" + storeSuffix(store) + " while an alert fires";
     }
 
-    /** States that an alert's throttle has ended. The wording allows for another rule still throttling the app. */
+    /**
+     * Describes the end of a throttle that an alert had set. The text does not claim that the app is unthrottled,
+     * because another rule may still throttle it.
+     */
     private static String describeEndedAlertThrottle(String app, @Nullable String store) {
         return "the alert no longer holds " + app + storeSuffix(store);
     }
@@ -180,7 +183,8 @@ public final class EventText {
             String of = isDefaultMetric(cause.metric()) ? "" : " of " + cause.metric();
             String growing = cause.reason() == Reason.THRESHOLD_AHEAD ? " and growing" : "";
             String threshold = amount(cause.threshold(), unit);
-            // Within 1 % of the threshold, the rounded value could look equal to the threshold.
+            // A value within 1 % above the threshold could look equal to it after rounding, so write "just above"
+            // instead.
             boolean isJustAbove = cause.value() > cause.threshold() && cause.value() < 1.01 * cause.threshold();
             return isJustAbove
                     ? where + "is just above " + threshold + ", the threshold" + of

@@ -10,7 +10,8 @@ public interface Events {
     void publish(Event event);
 
     /**
-     * Records a command before it is carried out, which may happen once this method returns. May block.
+     * Records a rule command before the command is carried out. The caller must wait for this method to return. May
+     * block.
      *
      * @throws IOException if the command cannot be recorded, and therefore must not be carried out
      */

@@ -1,9 +1,10 @@
 package dev.freno.bench.faults;
 
 /**
- * The kind of request that a client of the fault suite sends about an app, or about a host that is in no store. Rules
- * have the ratio 0 or 1 and do not expire during a run, so results depend on neither chance nor time. The commands also
- * denote the state of a rule, which is the last command that took effect.
+ * The kind of request that a client of the fault suite sends: a command that changes the rule of an app or host, or a
+ * check. Throttles have the ratio 0 or 1 and do not expire during a run, and the hosts are in no store, so results
+ * depend on neither chance nor time. The three commands also denote the state of a rule, which is the last command that
+ * took effect.
  */
 enum Action {
     /** Throttles an app with ratio 1, so that all its checks are refused. For a host, skips the host. */

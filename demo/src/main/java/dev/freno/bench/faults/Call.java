@@ -21,7 +21,9 @@ record Call(int node, String subject, Action action, long startNanos, long endNa
     private static final Set<String> OF_STORE =
             Set.of("THRESHOLD_EXCEEDED", "STALE", "PROBE_FAILED", "NOT_COLLECTED_YET", "NO_HOSTS");
 
-    /** The conclusion that a response, or a missing response, allows about the throttling rules. */
+    /**
+     * What the fault suite can conclude about the throttling rules from a node's response, or from a missing response.
+     */
     enum Outcome {
         /** The node confirmed that the command has taken effect. */
         ACKNOWLEDGED,
@@ -31,7 +33,7 @@ record Call(int node, String subject, Action action, long startNanos, long endNa
         UNKNOWN,
         /** The check was allowed, by both the throttling rules and the store's metric. */
         ALLOWED,
-        /** No throttling rule refused the check, but the state of the store did. */
+        /** No throttling rule refused the check, but the store's metric did, for example because of replication lag. */
         HELD_BY_STORE,
         /** A throttling rule refused the check. */
         DENIED,
@@ -52,7 +54,10 @@ record Call(int node, String subject, Action action, long startNanos, long endNa
                 answer.status() + " " + (reason.isEmpty() ? answer.body().strip() : reason));
     }
 
-    /** Classifies the response to a command. The outcome is UNKNOWN unless the HTTP contract guarantees another. */
+    /**
+     * Classifies a node's response to a command such as {@code throttle-app}. The outcome is unknown unless the
+     * response guarantees that the command took effect, or that it changed nothing.
+     */
     private static Outcome ofCommand(TimedAnswer answer) {
         if (answer.status() == 200) {
             return Outcome.ACKNOWLEDGED;
@@ -64,8 +69,8 @@ record Call(int node, String subject, Action action, long startNanos, long endNa
     }
 
     /**
-     * Classifies the response to a check. freno evaluates rules first, so a refusal by the store proves that no rule
-     * refused the check.
+     * Classifies a node's response to a check. freno evaluates throttles before metrics, so a refusal because of a
+     * metric, such as lag, proves that no throttle refused the check.
      */
     private static Outcome ofCheck(TimedAnswer answer, String reason) {
         if (answer.status() == 200) {

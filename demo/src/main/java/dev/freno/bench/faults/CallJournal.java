@@ -21,10 +21,16 @@ import java.util.stream.Stream;
  * true. Thread-safe.
  */
 final class CallJournal implements AutoCloseable {
-    /** The journal counts as full when more than this many apps and hosts may have a rule. */
+    /**
+     * Once more than this many apps and hosts may have a rule, the fault suite verifies and removes all rules, so that
+     * memory and log files stay bounded.
+     */
     static final int MAX_RULES = 1_000;
 
-    /** The maximum number of violations, and of the suite's own errors, to store. Further ones are only counted. */
+    /**
+     * The maximum number of violated guarantees, and separately of the fault suite's own errors, that are kept for the
+     * report. Further ones are only counted.
+     */
     static final int MAX_KEPT = 100;
 
     private final Path path;
@@ -126,7 +132,10 @@ final class CallJournal implements AutoCloseable {
         return List.copyOf(troubles);
     }
 
-    /** Returns the possible final rule states of each verified app or host that may still have a rule. */
+    /**
+     * Returns, for each app or host that may still have a rule, the states in which its request history can have left
+     * that rule.
+     */
     synchronized Map<String, Set<Action>> possibleRules() {
         return Map.copyOf(possibleRules);
     }

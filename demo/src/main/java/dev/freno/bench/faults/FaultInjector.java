@@ -24,9 +24,15 @@ final class FaultInjector {
     private long storeBadFromNanos;
     private List<StallPeriod> stallPeriods = new ArrayList<>();
 
-    /** A period in which a stalled or frozen replica applied nothing, starting at the first write that it missed. */
+    /**
+     * A period in which a stalled or frozen replica applied no transactions. It starts at the first write on the
+     * primary that the replica missed.
+     */
     record StallPeriod(long fromNanos, long untilNanos) {
-        /** Returns true if a check was allowed in this period after the lag had certainly exceeded the threshold. */
+        /**
+         * Returns true if freno wrongly allowed this check: the check was made during this stall of the replica, after
+         * the lag had certainly exceeded the threshold.
+         */
         boolean forbids(Call call) {
             return call.action() == Action.CHECK_SHAKY
                     && call.outcome() == Call.Outcome.ALLOWED
@@ -89,7 +95,8 @@ final class FaultInjector {
                 fault.leader() || followers.isEmpty() ? leader : followers.get(fault.pick() % followers.size());
         int number = victim.number();
         List<ProxyLink> wires = group.wires(number);
-        // Pick one peer for the faults of a single link. The victim and that peer can still reach the third node.
+        // For the faults that break a single network link, pick one peer of the affected node. Both can still reach the
+        // third node.
         int other = 1 + (number + fault.pick() % 2) % group.nodes().size();
         List<ProxyLink> link = wires.stream()
                 .filter(wire -> wire.from() == other || wire.to() == other)
@@ -136,7 +143,10 @@ final class FaultInjector {
         }
     }
 
-    /** Repairs the databases. After an exception they stay marked as faulty, so that the next call tries again. */
+    /**
+     * Repairs the databases after an injected fault. If the repair throws, they stay marked as faulty, so that the next
+     * call tries again.
+     */
     private void healStore() {
         if (storeBadFromNanos != 0) {
             stallPeriods.add(new StallPeriod(storeBadFromNanos, System.nanoTime()));

@@ -52,7 +52,7 @@ final class FaultPlan {
     }
 
     /**
-     * One planned fault. Immutable.
+     * One fault that the fault suite will inject, such as killing the leader or cutting a network link. Immutable.
      *
      * @param leader true to hit the current raft leader, false to hit a follower
      * @param pick a non-negative random number that selects the follower, link or delay
@@ -60,7 +60,7 @@ final class FaultPlan {
      */
     record Fault(Kind kind, boolean leader, int pick, Duration time) {}
 
-    /** One fault or two overlapping faults, and the pause between their repair and the next round. */
+    /** One round of the fault suite: one fault or two overlapping faults, and the pause after their repair. */
     record Round(List<Fault> faults, Duration quiet) {}
 
     FaultPlan(long seed) {

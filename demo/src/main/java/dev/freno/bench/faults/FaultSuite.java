@@ -226,7 +226,10 @@ public final class FaultSuite implements AutoCloseable {
         return subjects;
     }
 
-    /** Removes all rules, because a node stores at most 10,000. Returns false if the rules could not be removed. */
+    /**
+     * Removes all throttles and skipped hosts from the group, because a node stores at most 10,000 rules. Returns false
+     * if the rules could not be removed.
+     */
     private boolean liftAllRules() {
         try {
             Eventually.eventually(RECOVERY_LIMIT, () -> {

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * bypass the fault-injecting proxies. Thread-safe.
  */
 final class LeaderWatch implements AutoCloseable {
-    /** Raft leadership cannot move to another node and back within this time. */
+    /** Raft leadership cannot move to another node and back within this time, because that takes two elections. */
     static final long QUICKEST_RETURN_NANOS = 50_000_000;
 
     private static final long INTERVAL_NANOS = 1_000_000;
@@ -88,7 +88,10 @@ final class LeaderWatch implements AutoCloseable {
         return total;
     }
 
-    /** Returns the evidence of two simultaneous leaders that was collected since the previous call. */
+    /**
+     * Returns the evidence, collected since the previous call, that two nodes were leader at once. Each piece is three
+     * leadership claims: by one node, by another, and by the first again.
+     */
     List<List<LeadershipClaim>> takeProofs() {
         List<LeadershipClaim> taken;
         synchronized (this) {

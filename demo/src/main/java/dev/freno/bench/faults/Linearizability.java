@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 final class Linearizability {
     private Linearizability() {}
 
-    /** One possible linearization so far: the rule's state, and the started requests that have not taken effect yet. */
+    /**
+     * One order in which the requests so far may have taken effect, represented by the resulting state of the rule and
+     * the started requests that have not taken effect yet.
+     */
     private record Linearization(Action state, Set<Call> waiting) {}
 
     /** The start or end of a request. At equal times starts sort first, so that the requests count as concurrent. */

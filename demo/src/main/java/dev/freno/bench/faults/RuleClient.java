@@ -42,7 +42,10 @@ final class RuleClient implements AutoCloseable {
         this.thread = Thread.startVirtualThread(this::run);
     }
 
-    /** Sends requests to randomly chosen nodes, using its own random generator. Not thread-safe. */
+    /**
+     * Sends a fault suite client's requests to randomly chosen freno nodes. Has its own random generator, and is not
+     * thread-safe.
+     */
     private static final class Caller {
         private static final Duration LIMIT = Duration.ofSeconds(4);
         private static final int NEW_CONNECTION_ONE_IN = 10;

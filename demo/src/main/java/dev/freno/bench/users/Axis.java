@@ -15,7 +15,9 @@ import java.util.stream.Stream;
 record Axis(double from, double step, int steps, int length) {
     private static final int MAX_STEPS = 5;
 
-    /** Returns the shortest axis that starts at {@code from} and includes {@code highest}, which must be greater. */
+    /**
+     * Returns the shortest chart axis that starts at {@code from} and includes {@code highest}, which must be greater.
+     */
     static Axis upTo(double highest, double from, int length) {
         double magnitude = Math.pow(10, Math.floor(Math.log10((highest - from) / MAX_STEPS)));
         double step = Stream.of(1, 2, 5, 10)

@@ -24,7 +24,8 @@ public abstract sealed class BenchPrimary implements AutoCloseable permits Postg
     }
 
     /**
-     * Creates and fills the tables. In the scenario READING, the job's WHERE column gets no index, to force full scans.
+     * Creates and fills the benchmark's tables. In the scenario {@code READING}, the column in the bulk job's WHERE
+     * clause gets no index, so that each chunk scans the whole table.
      */
     final void fill(LoadScenario scene) {
         lab.primary()

@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
  * candidate for a freno metric. Thread-safe.
  */
 final class BusySessionMonitor implements AutoCloseable {
-    /** The sampling interval of the busy sessions, which equals freno's probe interval. */
+    /** How often the number of busy database sessions is sampled. It equals freno's probe interval. */
     private static final Duration INTERVAL = Duration.ofMillis(50);
 
     private static final double SHARE_OF_NEWEST = 0.1;
@@ -42,7 +42,8 @@ final class BusySessionMonitor implements AutoCloseable {
                 LockSupport.parkNanos(INTERVAL.toNanos());
             }
         } catch (SQLException e) {
-            // The connection was closed or has failed. NaN makes the next awaitAtMost() throw.
+            // The monitor's connection was closed or has failed. Setting the average to NaN makes awaitAtMost() throw
+            // instead of using an outdated value.
             average = Double.NaN;
         }
     }

@@ -1,7 +1,8 @@
 package dev.freno.bench.users;
 
 /**
- * The chart point of one pacing. Latencies are the users' p95 divided by their p95 without a bulk job.
+ * One point in the benchmark's chart: the bulk job's throughput and the users' latency under one pacing strategy, such
+ * as a fixed sleep. Latencies are the users' p95 divided by their p95 without a bulk job.
  *
  * @param rows the median, over the rounds, of the rows that the job changed per second
  * @param latency the median latency ratio of the rounds

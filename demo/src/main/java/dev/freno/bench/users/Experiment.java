@@ -44,7 +44,8 @@ public final class Experiment implements AutoCloseable {
     }
 
     /**
-     * Returns a pacing that pauses the job while more than this many sessions are busy, including the job's session.
+     * Returns a pacing strategy that pauses the bulk job while more than this many database sessions are busy,
+     * including the job's own session.
      */
     public Pacing busyAtMost(double sessions) {
         return new Pacing(

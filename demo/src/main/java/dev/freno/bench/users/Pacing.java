@@ -9,10 +9,12 @@ import java.time.Duration;
  * @param pause the wait before each chunk
  */
 public record Pacing(String name, Kind kind, Pause pause) {
-    /** The baseline without a bulk job, with which all pacings are compared. */
+    /** The benchmark's baseline, in which no bulk job runs. Every pacing strategy is compared with it. */
     public static final Pacing NO_JOB = new Pacing("no job", Kind.NO_JOB, _ -> {});
 
-    /** The categories of pacing that the report and the charts treat differently. */
+    /**
+     * The categories of strategies for pacing the bulk job, which the benchmark's report and charts show differently.
+     */
     public enum Kind {
         NO_JOB,
         FIXED_SLEEP,

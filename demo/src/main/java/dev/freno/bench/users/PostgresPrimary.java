@@ -28,11 +28,12 @@ public final class PostgresPrimary extends BenchPrimary {
         PostgresPrimary primary = new PostgresPrimary(PostgresCluster.start(LabConfig.of(scene.replicas())
                 .with("shared_buffers", "256MB")
                 .with("synchronous_commit", "off")
-                // With a longer delay, asynchronous commits would reach the standby late, and appear as lag.
+                // Shorten wal_writer_delay: with a longer delay, asynchronous commits would reach the standby late, and
+                // appear as lag.
                 .with("wal_writer_delay", "10ms")
                 .with("max_wal_size", "8GB")
                 .with("checkpoint_timeout", "1h")
-                // Full-page writes follow each checkpoint, and so would slow down the start of each run.
+                // Turn full_page_writes off: they follow each checkpoint, and so would slow down the start of each run.
                 .with("full_page_writes", "off")
                 .with("autovacuum", "off")));
         primary.fill(scene);

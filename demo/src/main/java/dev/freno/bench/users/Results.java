@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The results of every pacing in one scenario, by round. Latencies are reported as ratios to the same round's run
- * without a bulk job. Not thread-safe.
+ * The measurements of one benchmark scenario, for each strategy of pacing the bulk job and for each round. Latencies
+ * are reported as ratios to the same round's run without a bulk job. Not thread-safe.
  */
 public final class Results {
     private final Map<Pacing, List<RunResult>> runs = new LinkedHashMap<>();
@@ -23,17 +23,17 @@ public final class Results {
         pacings.forEach(pacing -> runs.put(pacing, new ArrayList<>()));
     }
 
-    /** Adds a pacing's result for the next round. */
+    /** Adds the measurements of one run of the bulk job, as the next round of its pacing strategy. */
     public void add(Pacing pacing, RunResult run) {
         runs(pacing).add(run);
     }
 
-    /** Returns the results of one pacing, ordered by round. */
+    /** Returns the measurements of one strategy for pacing the bulk job, ordered by round. */
     List<RunResult> runs(Pacing pacing) {
         return runs.getOrDefault(pacing, List.of());
     }
 
-    /** Returns all pacings except the baseline that runs no bulk job. */
+    /** Returns all pacing strategies of the benchmark, except the baseline that runs no bulk job. */
     List<Pacing> jobs() {
         return runs.keySet().stream()
                 .filter(pacing -> pacing.kind() != Pacing.Kind.NO_JOB)

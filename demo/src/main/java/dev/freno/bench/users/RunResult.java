@@ -3,7 +3,8 @@ package dev.freno.bench.users;
 import java.util.Locale;
 
 /**
- * The measurements of one pacing in one round. The users' latencies p50, p95 and p99 are in milliseconds.
+ * The measurements of one benchmark run, that is, of one pacing strategy in one round. The users' latencies p50, p95
+ * and p99 are in milliseconds.
  *
  * @param rows the rows that the bulk job changed per second
  * @param busy the average number of busy sessions

@@ -73,7 +73,10 @@ final class SvgChart {
         return BOTTOM - up.at(latency);
     }
 
-    /** Draws a line through the points of one kind of pacing, from the slowest job to the fastest. */
+    /**
+     * Draws a line through the chart points of one kind of pacing, such as all fixed sleeps, from the slowest job to
+     * the fastest.
+     */
     private void join(Pacing.Kind kind) {
         String line = points.stream()
                 .filter(point -> point.pacing().kind() == kind)

@@ -12,7 +12,9 @@ final class TextChart {
 
     private TextChart() {}
 
-    /** Returns the letter that marks the pacing with this index in the chart and in the table. */
+    /**
+     * Returns the letter that marks the pacing strategy with this index in the terminal chart and in the result table.
+     */
     static char mark(int index) {
         return (char) ('a' + index);
     }

@@ -8,9 +8,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a fixed sleep beats throttling by busy sessions in both job throughput and user latency. Only a few
- * sleep lengths are measured, so latency is interpolated linearly between them, and from the longest sleep to the
- * baseline without a job. If a pacing lies above that line, some fixed sleep gives more rows and a lower latency.
+ * Compares two ways to pace a bulk job: a fixed sleep between chunks, and waiting while too many database sessions are
+ * busy. Only a few sleep lengths are measured, so the users' latency is interpolated linearly between them, and from
+ * the longest sleep to the baseline without a job. If a pacing lies above that line, some fixed sleep gives both more
+ * rows per second and a lower latency.
  */
 public final class Verdict {
     private final Results results;
@@ -22,7 +23,8 @@ public final class Verdict {
     }
 
     /**
-     * Returns, for each round, the users' latency divided by the latency under a fixed sleep of equal job throughput.
+     * Returns, for each round, the users' latency under this pacing divided by their latency under a fixed sleep that
+     * gives the bulk job the same throughput.
      */
     Percentiles latencyRelativeToFixedSleep(Pacing pacing) {
         List<Double> ratios = new ArrayList<>();
@@ -53,7 +55,10 @@ public final class Verdict {
         return slower.latency + share * (faster.latency - slower.latency);
     }
 
-    /** Returns one report line for each threshold of busy sessions, which compares the threshold with fixed sleeps. */
+    /**
+     * Returns one report line for each limit on busy sessions that was tested. The line states whether a fixed sleep
+     * would have paced the bulk job better.
+     */
     List<String> lines() {
         return thresholds()
                 .map(pacing -> pacing + ": " + Report.formatQuartiles("%.2f", latencyRelativeToFixedSleep(pacing))
@@ -61,7 +66,10 @@ public final class Verdict {
                 .toList();
     }
 
-    /** Returns a text that states when a metric of busy sessions would be useful, and whether the results show that. */
+    /**
+     * Returns the report's conclusion: under which condition a freno metric for busy sessions would be useful, and
+     * whether the results meet that condition.
+     */
     public String criterion() {
         return """
                 A metric `busy` is worth having only if no fixed sleep is better in both directions, rows a second and

@@ -15,19 +15,20 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An optional part of a freno node that is not needed to answer checks, such as webhooks or the history. Every method
- * does nothing by default. A RuntimeException from {@link #onEvent}, {@link #onReload}, {@link #addMetrics},
+ * An optional part of a freno node that is not needed to answer checks, such as webhooks or the metrics history. Every
+ * method does nothing by default. A RuntimeException from {@link #onEvent}, {@link #onReload}, {@link #addMetrics},
  * {@link #stop} or {@link #close} is logged and does not affect the other features.
  *
- * <p>Features do not import each other. They communicate only through the core: events, metrics, and notes on stores.
+ * <p>Features do not import each other. They communicate only through the server's core, by publishing events and
+ * metrics and by adding notes to a store's status report.
  */
 public interface Feature extends AutoCloseable {
     /** Starts the feature's background work. Called once, after all components of the node have been created. */
     default void start() {}
 
     /**
-     * Receives each event of this node. Called on many threads, some of which hold a lock, so this method must return
-     * quickly.
+     * Receives each event that this node publishes, such as a failed probe or a new throttle rule. Called on many
+     * threads, some of which hold a lock, so this method must return quickly.
      *
      * @param entry the event as a readable sentence, as {@code /events} lists it
      */
@@ -40,7 +41,10 @@ public interface Feature extends AutoCloseable {
      */
     default void onCommand(RuleCommand command, Sender sender) throws IOException {}
 
-    /** Returns true if the feature needs an event for every rule command, even for commands that change no rule. */
+    /**
+     * Returns true if the feature needs an event for every rule command, even for one that changes nothing, such as a
+     * repeated Alertmanager notification.
+     */
     default boolean wantsAllCommands() {
         return false;
     }
@@ -57,7 +61,8 @@ public interface Feature extends AutoCloseable {
     default void addMetrics(MetricWriter metrics) {}
 
     /**
-     * Returns the feature's addition to a store's report and to the web page, or null for none. Called on any thread.
+     * Returns extra information that this feature shows in a store's status report and on the web page, such as which
+     * database accounts write to the store, or null for none. Called on any thread.
      */
     default @Nullable StoreNote note(StoreKey store) {
         return null;
@@ -69,8 +74,8 @@ public interface Feature extends AutoCloseable {
     }
 
     /**
-     * Stops background work and streamed responses when the node shuts down. Must return at once. Events still arrive
-     * afterwards.
+     * Stops the feature's background work and streamed HTTP responses when the node begins to shut down. Must not
+     * block. The feature may still receive events afterwards.
      */
     default void stop() {}
 

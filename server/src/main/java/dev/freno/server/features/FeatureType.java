@@ -4,7 +4,10 @@ import dev.freno.server.config.FeatureKeys;
 
 /** Declares a feature's configuration keys and metrics, and creates the feature for a node. */
 public interface FeatureType extends FeatureKeys {
-    /** Returns one line for each metric of the feature: {@code name | labels | key in /debug/vars | meaning}. */
+    /**
+     * Returns the definitions of the metrics that the feature exports, one per line, in the format {@code Prometheus
+     * name | labels | key in /debug/vars | help text}.
+     */
     default String metrics() {
         return "";
     }

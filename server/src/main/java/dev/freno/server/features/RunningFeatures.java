@@ -28,7 +28,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
 
     private volatile List<Feature> all = List.of();
 
-    /** Sets the node's features. Called once. */
+    /** Sets the features that this node runs. Called once, at startup. */
     public void set(List<Feature> features) {
         all = List.copyOf(features);
     }
@@ -76,7 +76,7 @@ public final class RunningFeatures implements EventBus.Listener, AutoCloseable {
         forEachFeature(feature -> feature.addMetrics(metrics));
     }
 
-    /** Collects the notes that the features add to a store's report. */
+    /** Collects the extra information that the features show in a store's status report. */
     public List<StoreNote> notes(StoreKey store) {
         return all.stream()
                 .map(feature -> feature.note(store))

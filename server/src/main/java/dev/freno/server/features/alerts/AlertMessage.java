@@ -105,7 +105,8 @@ record AlertMessage(Alert alert, boolean isOver, String reason) {
     }
 
     /**
-     * Lists the first alert names as the reason of a throttle rule, within {@link RuleOrigin#MAX_REASON} characters.
+     * Builds the reason text of an alert's throttle rule from the first few alert names, so that the text stays within
+     * {@link RuleOrigin#MAX_REASON} characters.
      */
     private static String describeAlerts(List<String> names) {
         int more = names.size() - MAX_NAMED;

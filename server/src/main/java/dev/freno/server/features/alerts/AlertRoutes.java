@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AlertRoutes {
     /**
-     * Default lifetime of an alert's throttle rule. With the Alertmanager configuration from the manual, the rule
-     * survives one lost notification.
+     * How long an Alertmanager notification throttles an app by default. With {@code repeat_interval: 5m}, as in the
+     * manual, the app stays throttled even if one notification is lost.
      */
     private static final Duration DEFAULT_DURATION = Duration.ofMinutes(15);
 
@@ -59,14 +59,18 @@ public final class AlertRoutes {
         this.commands = commands;
     }
 
-    /** Throttles the app for a firing alert group, or removes that group's throttle rule once the group is resolved. */
+    /**
+     * Handles an Alertmanager notification: throttles the app while the alert group fires, and removes that group's
+     * throttle rule once the group is resolved.
+     */
     public Answer handleNotification(Call call) throws Rejected {
         boolean isForwarded = call.query(ALERT) != null;
         rejectUnknownParameters(call.target(), isForwarded ? FORWARDED_PARAMETERS : CLIENT_PARAMETERS);
         if (isForwarded) {
             return commands.carryOut(call, buildCommand(call));
         }
-        // Report errors in the URL before errors in the body.
+        // Validate the URL's parameters first, using a dummy notification, so that an error in the URL is reported
+        // before an error in the request body.
         buildCommand(withMessageInQuery(call, new AlertMessage(new Alert("0", 0), false, "")));
         RequestBody.demandJson(call.context().request());
         AlertMessage message = parse(call.body());
@@ -74,7 +78,9 @@ public final class AlertRoutes {
         return commands.carryOut(completeCall, buildCommand(completeCall));
     }
 
-    /** Parses one notification at a time, because parsing a large one takes tens of megabytes. */
+    /**
+     * Parses an Alertmanager notification. Synchronized, because parsing a large one takes tens of megabytes of memory.
+     */
     private synchronized AlertMessage parse(Buffer body) throws Rejected {
         return AlertMessage.parse(body.getBytes(), node.moments().now().epochMillis());
     }
@@ -127,7 +133,9 @@ public final class AlertRoutes {
         return new RuleCommand.ThrottleApp(app, store, alert, 1.0, expiry, expiry, commands.origin(call));
     }
 
-    /** Rejects an unknown store name, because a rule on that store would silently throttle nothing. */
+    /**
+     * Rejects an unknown store name, because a throttle rule for a misspelled store would silently throttle nothing.
+     */
     private @Nullable String validateStore(@Nullable String name) throws Rejected {
         String store = Parameters.store(name);
         if (store == null

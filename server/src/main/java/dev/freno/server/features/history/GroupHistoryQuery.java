@@ -16,13 +16,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one client's history query on all nodes of the group and merges the results. A node that fails to respond is
- * skipped for the rest of the query. Used by one thread, which may block.
+ * Runs one client's query for the metrics history on all freno nodes of the group, and merges the results. A node that
+ * fails to respond is skipped for the rest of the query. Used by one thread, which may block.
  *
  * @param path the HTTP route on which the other nodes are queried
- * @param query selects the store, app and time steps
+ * @param query selects the store, the app, the time range and the resolution
  * @param fromMillis start of the requested range, limited to the retention period
- * @param toMillis end of the requested range, which may lie within the last step; later times never count as missing
+ * @param toMillis end of the requested range, which may lie within the last time step; later times are never reported
+ *     as a gap
  */
 record GroupHistoryQuery(
         NodeParts node,
@@ -38,14 +39,21 @@ record GroupHistoryQuery(
     static final String NODE_FORMAT = "node";
 
     /**
-     * Maximum number of time steps that {@link #replay} processes for one query: about 53 hours of ten-second steps.
+     * Maximum number of time steps (data points per series) that are read to compute how long apps were throttled. At
+     * ten-second resolution this covers about 53 hours; longer ranges use a coarser resolution.
      */
     private static final int MAX_STEPS = 19_200;
 
-    /** Time steps to load at once when replaying the history of one store or app: eight history files. */
+    /**
+     * Number of time steps loaded into memory at once when scanning the history of one store or app. At ten-second
+     * resolution this equals eight history files.
+     */
     static final int BATCH_STEPS_ONE_STORE = 960;
 
-    /** Time steps to load at once when replaying the history of all stores: one history file. */
+    /**
+     * Number of time steps loaded into memory at once when scanning the history of all stores. At ten-second resolution
+     * this equals one history file.
+     */
     static final int BATCH_STEPS_ALL_STORES = 120;
 
     /** Builds a result from the merged history of all nodes. */
@@ -54,12 +62,15 @@ record GroupHistoryQuery(
         T handle(HistoryMerger.MergedHistory merged) throws Rejected;
     }
 
-    /** Creates an empty tally of throttled time for the query's range, to be filled during {@link #replay}. */
+    /** Creates an empty accumulator that sums up how long apps were throttled within the query's time range. */
     ThrottledTimeTally newTally(@Nullable ThresholdSimulation trial) {
         return new ThrottledTimeTally(fromMillis, toMillis, trial);
     }
 
-    /** Fetches the whole time range from all nodes in one round, and passes the merged history to the handler. */
+    /**
+     * Fetches the history of the whole time range with one request to each node, and passes the merged history to the
+     * handler.
+     */
     <T> T fetchMerged(MergedHistoryHandler<T> handler) throws Rejected {
         return fetchMerged(query, toMillis, handler);
     }
@@ -69,7 +80,8 @@ record GroupHistoryQuery(
         if (call.context().isOver()) {
             throw Rejected.general(HttpResponseStatus.SERVICE_UNAVAILABLE, "nobody waits for the answer any more");
         }
-        // Send absolute timestamps, because the clocks of the nodes differ.
+        // Send absolute timestamps to the other nodes. Their clocks differ, so a relative time such as "one hour ago"
+        // would select a different range on each node.
         TimeSteps steps = batchQuery.steps();
         String store = batchQuery.app() == null ? null : batchQuery.store();
         String url = path + "?format=" + NODE_FORMAT + "&from=" + steps.fromMillis() + "&to=" + endMillis + "&points="
@@ -102,8 +114,9 @@ record GroupHistoryQuery(
     }
 
     /**
-     * Reads the requested range in batches at ten-second resolution, without per-host values. Batching keeps memory use
-     * low and lets other reports run in between. Ranges of more than about two days use longer steps.
+     * Scans the merged history of the requested range in batches, at ten-second resolution and without per-host values.
+     * Batching keeps memory use low and lets other history requests run in between. Ranges of more than about two days
+     * are read at a coarser resolution.
      *
      * @param batchSteps maximum number of time steps in a batch
      * @param consumer receives each batch, oldest first
@@ -131,8 +144,8 @@ record GroupHistoryQuery(
     }
 
     /**
-     * Records a gap in the history, and joins it with a gap of the same node and cause at the end of the previous
-     * batch.
+     * Adds a time range without history data to the list of gaps. A gap that spans two batches is joined into one, if
+     * the node and the cause are the same.
      */
     private static void addGap(List<HistoryMerger.HistoryGap> missing, HistoryMerger.HistoryGap part) {
         for (int i = 0; i < missing.size(); i++) {

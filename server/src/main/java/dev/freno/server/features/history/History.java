@@ -36,12 +36,15 @@ public final class History implements AutoCloseable {
     /** Interval at which new history is written to disk. */
     static final Duration STORE_INTERVAL = Duration.ofSeconds(10);
 
-    /** The ten-second history is written to disk only once for this many writes of the one-second history. */
+    /**
+     * The history at ten-second resolution is saved to disk less often than the history at one-second resolution: once
+     * for this many saves.
+     */
     private static final int WRITES_PER_COARSE_WRITE = 6;
 
     /**
-     * Maximum number of seconds that a delayed sampling thread fills in. Each missed second gets the worst values of
-     * the whole delay.
+     * If the thread that samples the history is delayed, as by a GC pause, at most this many missed seconds are filled
+     * in. Each missed second gets the worst values seen during the whole delay.
      */
     static final int MAX_MISSED_SECONDS = 10;
 
@@ -51,15 +54,15 @@ public final class History implements AutoCloseable {
     static final int MAX_HOSTS = 20_000;
     static final int MAX_COUNTS = 12_000;
 
-    /** Disk limit in bytes for the one-second history. The next constant is the limit for the ten-second history. */
+    /** Maximum size in bytes of the history files at one-second resolution. Beyond it, the oldest files are deleted. */
     static final long MAX_SECONDS_ON_DISK = 300_000_000;
 
     static final long MAX_TENS_ON_DISK = 600_000_000;
 
     /**
-     * The retention cutoff advances at most this many times as fast as the monotonic clock. So a wall clock that is
-     * days ahead for one minute deletes only ten minutes of history too early. After days of downtime, expired history
-     * is deleted gradually.
+     * Protects the history files against a wall clock that jumps forward: the cutoff for deleting old files advances at
+     * most this many times as fast as real time. So a wall clock that is days ahead for one minute deletes only ten
+     * minutes of history too early. After days of downtime, expired history is deleted gradually.
      */
     private static final int MAX_CATCH_UP_FACTOR = 10;
 
@@ -69,7 +72,7 @@ public final class History implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
     private static final int SECOND = 1_000;
 
-    /** Step length of the long-term history, in milliseconds. */
+    /** The resolution of the long-term history: one data point for this many milliseconds. */
     public static final int TEN_SECONDS = 10_000;
 
     private final Worker writer;
@@ -84,8 +87,8 @@ public final class History implements AutoCloseable {
     private long storedNanos;
 
     /**
-     * The time from which the age of history blocks is measured. It follows the wall clock, but no faster than
-     * {@link #MAX_CATCH_UP_FACTOR} allows.
+     * The "current time" used to decide which history files have expired. It follows the wall clock, but a forward jump
+     * of the clock is followed only gradually (see {@link #MAX_CATCH_UP_FACTOR}).
      */
     private long presentMillis;
 
@@ -112,7 +115,10 @@ public final class History implements AutoCloseable {
      *     query is much cheaper, and a query for an app also returns the metrics of the app's stores
      */
     public record Query(@Nullable String store, @Nullable String app, TimeSteps steps, boolean hosts) {
-        /** Returns whether the query selects a store, given the store's name and the apps that checked it. */
+        /**
+         * Returns whether a store passes this history query's store and app filters, given the store's name and the
+         * apps that sent checks for it.
+         */
         boolean matchesStore(String name, Set<String> apps) {
             return (store == null || store.equals(name) || name.endsWith("/" + store))
                     && (app == null || apps.contains(app));
@@ -174,7 +180,7 @@ public final class History implements AutoCloseable {
         }
     }
 
-    /** Schedules the next sample for the start of the next wall-clock second. */
+    /** Schedules the next history sample for the start of the next wall-clock second. */
     private void scheduleNextSample() {
         long delay = SECOND - moments.now().epochMillis() % SECOND;
         writer.executeAfter(Duration.ofMillis(delay), () -> {
@@ -185,11 +191,14 @@ public final class History implements AutoCloseable {
         });
     }
 
-    /** Records the values and checks collected since the previous call. Called by one thread only. */
+    /**
+     * Adds the metric values and check counts collected since the previous call to the history, and periodically saves
+     * the history and deletes expired files. Called by one thread only.
+     */
     void tick(Moment now) {
         long lastFullSecond = Math.floorDiv(now.epochMillis(), SECOND) - 1;
-        // After a small backward clock correction, wait for the clock to catch up. After a large one, resume recording
-        // at the new time.
+        // If the wall clock was set back by a few seconds, record nothing until it has passed the last recorded second.
+        // After a larger jump back, resume recording at the new time.
         if (lastFullSecond <= lastSampledSecond && lastFullSecond > lastSampledSecond - MAX_MISSED_SECONDS) {
             return;
         }
@@ -246,12 +255,14 @@ public final class History implements AutoCloseable {
         }
     }
 
-    /** Returns the retention period of the history. */
     public Duration retention() {
         return retention;
     }
 
-    /** Reads this node's local history. Reads files, which takes tens of milliseconds or more. */
+    /**
+     * Returns the part of this node's own history that the query selects. Blocks on file I/O for tens of milliseconds
+     * or more.
+     */
     public HistorySegment read(Query query) {
         HistorySegment answer = HistorySegment.empty(query.steps());
         long bySecond = query.hosts() ? seconds.oldestBlockStart(TEN_SECONDS) : Long.MAX_VALUE;

@@ -19,8 +19,9 @@ import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
 /**
- * The file format of one block of history (a {@link HistorySegment}). A header with an index is followed by the
- * {@link SeriesCodec} of each store, so that a query for one store can skip the data of the others.
+ * The binary format of a history file, which holds the metrics and check counts of all stores for one time range. A
+ * header with an index is followed by each store's compressed time series (see {@link SeriesCodec}), so that a query
+ * for one store can skip the data of the others.
  *
  * <pre>
  * "frenohst" | version | length of the header | CRC-32 of the header
@@ -31,7 +32,7 @@ import java.util.zip.Deflater;
  * </pre>
  */
 final class HistoryFileFormat {
-    /** Marks a time step in which this node was not running, or was frozen. */
+    /** In a history file's header, marks a time step in which this freno node was not running or was frozen. */
     private static final byte NOT_RUNNING = 0;
 
     private static final byte FOLLOWER = 1;

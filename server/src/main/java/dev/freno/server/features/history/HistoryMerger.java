@@ -8,25 +8,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Merges the histories of several nodes into one. Only the leader probes the hosts continuously, so each time step
- * takes the values of the node that was leader then. For steps without a leader, the worst value of any node is used.
- * Check counts are summed, because each check is counted only by the node that answered it. Pure.
+ * Merges the metrics histories of several freno nodes into one. Only the leader probes the hosts continuously, so each
+ * time step takes the values of the node that was leader then. For steps without a leader, the worst value of any node
+ * is used. Check counts are summed, because each check is counted only by the node that answered it. Has no side
+ * effects.
  */
 public final class HistoryMerger {
     /**
-     * Shorter gaps in the history are not reported: every leader change causes one, and the latest second is not
-     * recorded yet.
+     * Gaps in the history that are shorter than this are not reported to the user, because they are normal: every
+     * leader change causes one, and the latest second is not recorded yet.
      */
     static final Duration MIN_GAP = Duration.ofSeconds(5);
 
     private HistoryMerger() {}
 
-    /** The history reported by one node, which may be this node. */
+    /** One freno node's own history, with the node's name, as input for merging. */
     public record NodeSegment(String node, HistorySegment segment) {}
 
     /**
-     * A gap in the merged history, and a node that might have had the data. Time before the first record of any node is
-     * no gap if all nodes responded, because the group did not exist yet.
+     * A time range for which the leader's history is unavailable, together with a node that might have had the data,
+     * because the node is unreachable now or has no record of that time. The time before the oldest record of any node
+     * is not a gap if all nodes responded, because the group did not exist yet.
      *
      * <p>Immutable.
      */

@@ -45,8 +45,8 @@ public final class HistoryRoutes {
     private static final int MAX_NAMED = 3;
 
     /**
-     * History queries up to this length are exempt from the concurrency limit, because the web page sends one for each
-     * visible app.
+     * History queries over a time range up to this length do not count towards the limit on concurrent queries, because
+     * the web page sends one such query for each visible app.
      */
     private static final Duration MAX_SHORT_RANGE = Duration.ofHours(3);
 
@@ -64,7 +64,11 @@ public final class HistoryRoutes {
         Answer answer(GroupHistoryQuery groupQuery) throws Rejected;
     }
 
-    /** @param history null if the history is disabled */
+    /**
+     * Creates the handlers of the history routes.
+     *
+     * @param history null if the history is disabled
+     */
     HistoryRoutes(NodeParts node, @Nullable History history, RouteTable routes) {
         this.history = history;
         this.node = node;
@@ -81,7 +85,8 @@ public final class HistoryRoutes {
             if (!asTable) {
                 replay(groupQuery, name, live, List.of(tally));
             }
-            // The full-resolution result can be large, so fetch it last, to keep it in memory only briefly.
+            // The time series with per-host values can be large, so fetch them after the throttled times are computed,
+            // to keep them in memory only briefly.
             return groupQuery.fetchMerged(merged -> {
                 if (live == null && !merged.segment().stores().containsKey(name)) {
                     throw unknownStoreError(name);
@@ -212,7 +217,8 @@ public final class HistoryRoutes {
     }
 
     /**
-     * Replays the history of one store into the given tallies of throttled time, and returns the gaps in the history.
+     * Scans the history of one store to sum up how long each app was throttled, and returns the time ranges for which
+     * data is missing.
      */
     static List<HistoryMerger.HistoryGap> replay(
             GroupHistoryQuery groupQuery, String name, @Nullable LiveStore live, List<ThrottledTimeTally> tallies)
@@ -225,7 +231,10 @@ public final class HistoryRoutes {
         });
     }
 
-    /** Replays the history of all stores that match the query, into one tally of throttled time for each store. */
+    /**
+     * Scans the history of all stores that match the query, to sum up for each store how long each app was throttled.
+     * Returns the time ranges for which data is missing.
+     */
     List<HistoryMerger.HistoryGap> replayAll(
             GroupHistoryQuery groupQuery, int batchSteps, Map<String, ThrottledTimeTally> tallies) throws Rejected {
         Map<String, Set<String>> watched = new HashMap<>();
@@ -234,7 +243,8 @@ public final class HistoryRoutes {
             segment.stores()
                     .keySet()
                     .forEach(name -> tallies.computeIfAbsent(name, added -> groupQuery.newTally(null)));
-            // Also update stores that have no data in this batch, because apps may still be waiting for them.
+            // Also process stores that have no data in this part of the history: an app that was refused earlier may
+            // still be waiting, and that time counts as throttled.
             tallies.forEach((name, tally) -> {
                 StoreSeries series = segment.of(name);
                 series.setWatchOnlyMetrics(watched.getOrDefault(name, Set.of()));
@@ -243,10 +253,10 @@ public final class HistoryRoutes {
         });
     }
 
-    /** One value for each time step, rendered as a JSON array or as a CSV column. */
+    /** One time series of a history response, rendered as a JSON array or as a CSV column. */
     private record OutputSeries(String key, String column, IntFunction<@Nullable Object> at) {}
 
-    /** Renders the merged history of all nodes as JSON or CSV. {@code toMillis} may lie within the last time step. */
+    /** Renders the merged history of all freno nodes as a JSON or CSV response. */
     private record HistoryRenderer(HistoryMerger.MergedHistory merged, long toMillis) {
         private TimeSteps steps() {
             return merged.segment().steps();
@@ -341,8 +351,8 @@ public final class HistoryRoutes {
         }
 
         /**
-         * Adds one CSV row for each time step: the timestamp, the cells that are equal in all rows, and the series'
-         * values.
+         * Adds one CSV row for each time step of the history: the timestamp, constant cells such as the store's name,
+         * and the value of each time series.
          */
         private void addLines(Csv csv, List<String> fixedCells, List<OutputSeries> columns) {
             for (int i = 0; i < steps().count(); i++) {
@@ -361,7 +371,8 @@ public final class HistoryRoutes {
         }
 
         /**
-         * Returns the output series of one metric: the worst finding of each time step, or null for steps without data.
+         * Returns the time series of one metric for a history response: the value, threshold, load, host and status at
+         * the worst moment of each time step. Steps without data are null.
          */
         private static List<OutputSeries> metricSeries(String name, @Nullable Finding[] findings) {
             return List.of(
@@ -403,7 +414,10 @@ public final class HistoryRoutes {
             return Double.isNaN(value) ? null : (Double) StoreSeries.roundForDisplay(value);
         }
 
-        /** Splits an app's check counts into three series: allowed, refused by a rule, and refused by the store. */
+        /**
+         * Splits an app's check counts into three time series: allowed, refused by a rule, and refused because of the
+         * store's state, such as replication lag.
+         */
         private List<OutputSeries> checkSeries(Map<Reason, int[]> checks) {
             return List.of(
                     sumChecks("Allowed", "", checks, CheckAnswer.ALLOWED),

@@ -16,14 +16,16 @@ import java.util.TreeMap;
 import java.util.zip.Deflater;
 
 /**
- * The history of a time range: the time series of stores, hosts and apps, and when the node was running and was leader.
- * One-second samples, blocks on disk and query results all use this class, with different time steps. Not thread-safe.
+ * The recorded history of one time range: the time series of stores, hosts and apps, and the periods in which the freno
+ * node was running and was the leader. The same class holds a one-second sample, the content of a history file, and a
+ * query result; only the resolution differs. Not thread-safe.
  */
 public final class HistorySegment {
-    /** The store name under which checks of stores that are not configured are recorded. */
+    /** The placeholder store name under which the history records checks for stores that are not configured. */
     static final String UNKNOWN = "unknown";
 
-    private static final int MAGIC = 0x66687331; // "fhs1" in ASCII
+    // The magic number that starts a history response between nodes: "fhs1" in ASCII.
+    private static final int MAGIC = 0x66687331;
     private static final int MAX_SPANS = 100_000;
 
     private final TimeSteps steps;
@@ -45,8 +47,8 @@ public final class HistorySegment {
     }
 
     /**
-     * Returns the limit on time series for a query result. Fewer steps allow more series, so memory use stays about
-     * equal.
+     * Returns how many time series the result of a history query may hold. A query with fewer data points per series
+     * may hold more series, so that the maximum memory use stays about the same.
      */
     static SeriesBudget newResultBudget(TimeSteps steps) {
         double more = Math.max(1, (double) TimeSteps.MAX_POINTS / steps.count());
@@ -55,7 +57,7 @@ public final class HistorySegment {
                         Math.min(1_200 * more, History.MAX_COUNTS));
     }
 
-    /** Returns the time axis that all series share. */
+    /** Returns the time axis (start, resolution and number of data points) that all series of this history share. */
     public TimeSteps steps() {
         return steps;
     }
@@ -80,12 +82,15 @@ public final class HistorySegment {
         return stores.computeIfAbsent(store, added -> new StoreSeries(steps.count(), budget));
     }
 
-    /** Sets a store's time series without copying them. The series must use this object's time steps. */
+    /** Sets a store's time series without copying them. The series must have the same time axis as this history. */
     void put(String store, StoreSeries series) {
         stores.put(store, series);
     }
 
-    /** Returns the stores and apps that a query selects. The result shares its time series with this object. */
+    /**
+     * Returns a view of this history with only the stores and apps that a query selects. The time series are shared,
+     * not copied.
+     */
     HistorySegment select(History.Query query) {
         HistorySegment part = new HistorySegment(steps, runningRanges, leaderRanges, budget);
         stores.forEach((name, series) -> {
@@ -97,9 +102,9 @@ public final class HistorySegment {
     }
 
     /**
-     * Merges a time range of another history into this one, whose steps may have a different length. A value is copied
-     * to every step that it overlaps. Check counts are divided among those steps, and are added only if their source
-     * step begins within the range.
+     * Merges a time range of another history into this history, converting between resolutions. A metric value is
+     * copied to every time step that it overlaps. A check count is divided among the steps that it overlaps, and is
+     * skipped if its own step begins before the range, so that it is not counted twice.
      */
     void add(HistorySegment other, long fromMillis, long toMillis) {
         long from = Math.max(fromMillis, steps.fromMillis());
@@ -132,7 +137,8 @@ public final class HistorySegment {
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeInt(MAGIC);
             out.writeLong(steps.fromMillis());
-            // May overflow for steps of months, but the reader only compares the value.
+            // The step length overflows an int if a step lasts months. That is harmless, because the receiving node
+            // only compares the number with the step length that it requested, cast in the same way.
             out.writeInt((int) steps.stepMillis());
             out.writeInt(steps.count());
             for (TimeRanges spans : List.of(runningRanges, leaderRanges)) {

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Summarizes a store's history in a few sentences that can be pasted into a chat. Pure. */
+/** Summarizes a store's history in a few sentences that can be pasted into a chat. Has no side effects. */
 public final class HistorySummary {
     private static final int MAX_NAMED = 4;
     private static final long MINUTE = 60_000;
@@ -26,7 +26,9 @@ public final class HistorySummary {
     private final String zone;
     private final Function<String, @Nullable String> units;
 
-    /** The store's worst finding in the time step that starts at {@code atMillis}. */
+    /**
+     * The state of a store's worst metric, such as its highest lag, in the time step that starts at {@code atMillis}.
+     */
     private record WorstFinding(long atMillis, Finding finding) {}
 
     private HistorySummary(
@@ -95,7 +97,8 @@ public final class HistorySummary {
         }
         String range = describeRange(recorded);
         if (refused.isEmpty()) {
-            // Do not claim that the store allowed writes: a store that it requires may have refused them.
+            // Write "within its thresholds" rather than "allowed writes": checks may still have been refused because
+            // another store that this store depends on was unhealthy.
             return name + " was within its thresholds " + range + ".";
         }
         long shownMillis = refused.size() * steps.stepMillis();
@@ -111,8 +114,8 @@ public final class HistorySummary {
     }
 
     /**
-     * Describes the range from the first to the last recorded time step, and any gaps in it, such as when no node was
-     * running.
+     * Formats the time range that the recorded history covers, as "from 10:00 to 11:00", and mentions any time without
+     * data, as when no freno node was running.
      */
     private String describeRange(List<WorstFinding> recorded) {
         long fromMillis = recorded.getFirst().atMillis;
@@ -124,8 +127,8 @@ public final class HistorySummary {
     }
 
     /**
-     * Describes why writes were refused. The worst measured value comes first, because a briefly missing value, as at
-     * node startup, matters less.
+     * Describes why a store refused writes. The worst measured value, such as the highest lag, is named first. Periods
+     * without a value, as at node startup, are mentioned only if they add up to a minute or are the only cause.
      */
     private String describeCauses(List<WorstFinding> refused) {
         List<WorstFinding> measured = refused.stream()
@@ -161,7 +164,10 @@ public final class HistorySummary {
                 + ".";
     }
 
-    /** Returns " of " and the metric's name, or nothing for the default metric of a store with a single metric. */
+    /**
+     * Returns the words that name a metric in the history summary, such as " of lag", or an empty string for a store's
+     * unnamed default metric.
+     */
     private static String metricSuffix(Finding finding) {
         return finding.metric().equals(MetricSpec.DEFAULT_NAME) ? "" : " of " + finding.metric();
     }
@@ -182,7 +188,7 @@ public final class HistorySummary {
                 : EventText.amount(value, unit);
     }
 
-    /** Formats the end time of the last of the given time steps. */
+    /** Formats the time at which the last of the given history entries ends, as a time of day for the summary. */
     private String formatEnd(List<WorstFinding> some) {
         return formatTime(Math.min(toMillis, some.getLast().atMillis + steps.stepMillis()));
     }

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The history at one resolution (one second or ten seconds): the current block in memory, and one file for each block.
- * {@link #add}, {@link #flush} and {@link #deleteBefore} must be called by one thread. Queries are thread-safe.
+ * Stores the metrics history at one resolution (one second or ten seconds). The history is divided into blocks of fixed
+ * duration, with one file for each block; the current block is also kept in memory. {@link #add}, {@link #flush} and
+ * {@link #deleteBefore} must be called by one thread. Queries are thread-safe.
  */
 final class HistoryTier {
     /** Maximum number of history blocks kept in memory while writes to disk fail. */
@@ -35,7 +36,8 @@ final class HistoryTier {
     private final HistoryFiles files;
 
     /**
-     * History blocks in memory, by id. The last block is still growing, and any earlier blocks await their final write.
+     * The blocks of history (one per file) that are still in memory, by id. The last block is still growing, and any
+     * earlier blocks await their final write to disk.
      */
     private final SequencedMap<Long, HistorySegment> unstored = new LinkedHashMap<>();
 
@@ -80,8 +82,8 @@ final class HistoryTier {
     }
 
     /**
-     * Returns the end time of a block. Blocks end at multiples of the block length, regardless of when the node
-     * started.
+     * Returns the end of the time range that a history file covers. Files end at multiples of their fixed duration,
+     * such as the full minute, regardless of when the node started.
      */
     private long endOf(long id) {
         return Math.floorDiv(id, blockMillis) * blockMillis + blockMillis;
@@ -110,7 +112,9 @@ final class HistoryTier {
         long from = Math.floorDiv(millis, stepMillis) * stepMillis;
         long id = from;
         while (unstored.containsKey(id) || files.size(fileName(id)) > 0) {
-            id++; // the id is taken: the clock was set back, or the node restarted within this time step
+            // A history file with this start time already exists, because the clock was set back or the node has just
+            // restarted. Use the next free id instead of overwriting the file.
+            id++;
         }
         TimeSteps steps = new TimeSteps(from, stepMillis, Math.toIntExact((endOf(from) - from) / stepMillis));
         HistorySegment block = new HistorySegment(steps, TimeRanges.NONE, TimeRanges.NONE, budgets.get());
@@ -181,19 +185,20 @@ final class HistoryTier {
      */
     private void addStored(long id, History.Query query, HistorySegment answer, long fromMillis, long toMillis) {
         String file = fileName(id);
-        long size = files.size(file); // read the size first, because the file may be deleted at any moment
+        // Read the history file's size before opening it, because an expired file may be deleted at any moment.
+        long size = files.size(file);
         try (InputStream in = files.open(file)) {
             HistorySegment block = HistoryFileFormat.read(in, size, query, History.newBlockBudget());
             answer.add(block.select(query), fromMillis, toMillis);
         } catch (NoSuchFileException e) {
-            // The file has expired and was deleted after the directory was listed.
+            // The history file has expired, and was deleted after the directory was listed.
         } catch (HistoryFileFormat.NewerVersionException e) {
             if (!hasLoggedNewerVersion) {
                 hasLoggedNewerVersion = true;
                 LOG.warn("{} of the history in {} is left out, as are others like it: {}", file, files, e.getMessage());
             }
         } catch (FileSystemException e) {
-            // The file may be intact, so leave it in place for the next query.
+            // The history file could not be opened, but its content may be intact, so do not mark it as damaged.
             LOG.warn("{} of the history cannot be opened: {}", file, e.toString());
         } catch (IOException | RuntimeException e) {
             LOG.warn("{} of the history in {} cannot be read and is set aside: {}", file, files, e.toString());

@@ -37,7 +37,10 @@ public final class HistoryType implements FeatureType {
         private final NodeParts node;
         private final Worker writer;
         private final boolean isKept;
-        /** One sampler for each store that is served, or is about to be served after a reload. */
+        /**
+         * The samplers that collect each store's worst values for the history. Includes stores that a configuration
+         * reload has created but that are not served yet.
+         */
         private final Map<LiveStore, StoreSampler> samplers = Collections.synchronizedMap(new WeakHashMap<>());
 
         private @Nullable History history;
@@ -67,7 +70,10 @@ public final class HistoryType implements FeatureType {
             return samples;
         }
 
-        /** Registers the routes even if the history is disabled, so that requests get an explanatory error. */
+        /**
+         * Starts recording the history and registers its HTTP routes. The routes are registered even if the history is
+         * disabled, so that requests get an explanatory error.
+         */
         @Override
         public void addRoutes(RouteTable routes) {
             Path state = node.config().stateDirectory();
@@ -89,8 +95,8 @@ public final class HistoryType implements FeatureType {
         }
 
         /**
-         * Stops recording first, because stores that are no longer probed during shutdown would be recorded as
-         * unhealthy.
+         * Stops recording the history at the beginning of the shutdown. Stores are no longer probed during the
+         * shutdown, and would otherwise be recorded as unhealthy.
          */
         @Override
         public void stop() {

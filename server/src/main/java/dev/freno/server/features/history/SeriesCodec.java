@@ -142,7 +142,8 @@ final class SeriesCodec {
                     }
                 }
             }
-            if (in.read() >= 0) { // the checksum is verified only at the end of the compressed stream
+            if (in.read() >= 0) {
+                // Reading to the end of the compressed stream also verifies the stream's checksum.
                 throw new IOException("there is more than was written");
             }
         } catch (IllegalArgumentException e) {
@@ -167,8 +168,8 @@ final class SeriesCodec {
                     ? null
                     : keys.computeIfAbsent(host, text -> InstanceKey.parse(text, InstanceKey.NO_PORT));
             if (reason != null) {
-                // Round the load to three decimals. Loads are displayed rounded up, so the storage error would
-                // otherwise add 0.001.
+                // Round the load (value relative to threshold) to three decimals. Loads are displayed rounded up, so
+                // the imprecision of the stored float would otherwise show 0.7 as 0.701.
                 double load = Math.rint(loads[i] * 1_000.0) / 1_000;
                 series.add(i, new Finding(metric, reason, values[i], thresholds[i], key, 0, null, load));
             }

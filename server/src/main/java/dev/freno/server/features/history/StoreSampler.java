@@ -19,7 +19,7 @@ import java.util.Set;
 final class StoreSampler implements StoreListener {
     private final StoreSpec spec;
     private final Map<HostMetric, Float> newest = new HashMap<>();
-    /** The current finding for each of the store's metrics, as a check would see it. */
+    /** The latest result of comparing each of the store's metrics with its threshold. */
     private List<Finding> present = List.of();
 
     private StoreSeries worst = StoreSeries.ofOneStep();
@@ -53,8 +53,8 @@ final class StoreSampler implements StoreListener {
     }
 
     /**
-     * Returns the store's worst values since the previous call, as a single time step. The next sample starts from the
-     * current values.
+     * Returns the store's worst metric and host values since the previous call, as one data point for the history.
+     * Tracking for the next data point starts from the current values.
      */
     synchronized StoreSeries takeSample() {
         observe(present);

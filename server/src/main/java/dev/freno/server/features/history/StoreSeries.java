@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class StoreSeries {
-    /** Values are stored as {@code float}, so larger values are capped at this limit. */
+    /** The history stores metric values as {@code float}, so larger values are capped at this limit. */
     static final double MAX_VALUE = 1e38;
 
     private static final MathContext DIGITS = new MathContext(4);
@@ -34,8 +34,8 @@ public final class StoreSeries {
     public record HostMetric(InstanceKey host, String metric) {}
 
     /**
-     * The number of time series that may still be created, shared by all stores of a history block or query result.
-     * Once the budget is used up, new series are dropped.
+     * Limits the memory use of a history file or query result, by counting how many more time series may be created.
+     * All stores share one budget. Once the budget is used up, new series are dropped.
      */
     static final class SeriesBudget {
         private int metrics;
@@ -71,8 +71,8 @@ public final class StoreSeries {
     }
 
     /**
-     * Returns each metric's worst finding in each time step, or null for steps without data. The map is keyed by metric
-     * name, in the store's order.
+     * Returns the time series of the store's metrics, by metric name in configuration order. Each element holds the
+     * metric's worst state (value, threshold and host) in one time step, or null if the step has no data.
      */
     public Map<String, @Nullable Finding[]> metrics() {
         return Collections.unmodifiableMap(metrics);
@@ -83,23 +83,27 @@ public final class StoreSeries {
         return Collections.unmodifiableMap(hosts);
     }
 
-    /** Returns the number of checks in each time step, by app and by the reason of the answer. */
+    /** Returns the time series of check counts, by app and by the check's result, such as OK or THRESHOLD_EXCEEDED. */
     public Map<String, Map<Reason, int[]>> apps() {
         return Collections.unmodifiableMap(apps);
     }
 
-    /** Sets the names of the watch-only metrics, which never refuse writes. */
+    /** Sets the names of the metrics that are only monitored, and never cause a check to be refused. */
     public void setWatchOnlyMetrics(Set<String> names) {
         watched = Set.copyOf(names);
     }
 
-    /** Returns the worst finding in a time step among the metrics that can refuse writes, or null without data. */
+    /**
+     * Returns the state of the store's worst metric in a time step, or null if the step has no data. Metrics that are
+     * only monitored and never refuse writes are ignored.
+     */
     @Nullable Finding worstFinding(int step) {
         return worstFinding(step, "");
     }
 
     /**
-     * Returns the worst finding in a time step among the metrics that can refuse writes, ignoring one metric.
+     * Returns the state of the store's worst metric in a time step, ignoring the named metric and the metrics that are
+     * only monitored.
      *
      * @param ignoredMetric name of the metric to ignore; empty to ignore none
      */
@@ -115,9 +119,9 @@ public final class StoreSeries {
     }
 
     /**
-     * Returns whether the first finding is worse than the second. A missing value is worse than any measured value, and
-     * measured values are compared by load (value relative to threshold). {@code NOT_COLLECTED_YET} ranks below every
-     * other finding, because it shows nothing about the store's health.
+     * Returns whether the first metric state is worse than the second. A missing value, as after a failed probe, is
+     * worse than any measured value, and measured values are compared relative to their thresholds.
+     * {@code NOT_COLLECTED_YET} is never worse than another state, because it shows nothing about the store's health.
      */
     static boolean isWorse(@Nullable Finding one, @Nullable Finding other) {
         if (one == null || other == null) {
@@ -131,7 +135,10 @@ public final class StoreSeries {
                 : other.reason().hasValue();
     }
 
-    /** Returns whether a finding counts as a refusal of writes. {@code NOT_COLLECTED_YET} at startup does not count. */
+    /**
+     * Returns whether the history counts a metric's state as time in which the store refused writes. The state
+     * {@code NOT_COLLECTED_YET}, before the first probe, does not count.
+     */
     static boolean refusesWrites(@Nullable Finding finding) {
         return finding != null && finding.reason() != Reason.OK && finding.reason() != Reason.NOT_COLLECTED_YET;
     }
@@ -164,7 +171,7 @@ public final class StoreSeries {
         return only;
     }
 
-    /** Records a metric's finding for a time step, unless the step already has a finding that is at least as bad. */
+    /** Records a metric's state (value, threshold and host) for a time step. Each step keeps only its worst state. */
     void add(int step, Finding finding) {
         @Nullable Finding[] series = metrics.get(finding.metric());
         if (series == null && budget.metrics > 0) {
@@ -191,7 +198,7 @@ public final class StoreSeries {
         }
     }
 
-    /** Adds to the number of an app's checks that were answered with the given reason in a time step. */
+    /** Increases the count of an app's checks that had the given result, such as THRESHOLD_EXCEEDED, in a time step. */
     void add(int step, String app, Reason reason, long checks) {
         Map<Reason, int[]> ofApp = apps.get(app);
         int[] series = ofApp == null ? null : ofApp.get(reason);
@@ -205,7 +212,10 @@ public final class StoreSeries {
         }
     }
 
-    /** Merges the metric findings and host values of step {@code from} of another series into a step of this series. */
+    /**
+     * Merges the metric and host values of one time step of another store history into a time step of this one, keeping
+     * the worse value of each series.
+     */
     void addValues(int step, StoreSeries other, int from) {
         for (@Nullable Finding[] findings : other.metrics.values()) {
             Finding finding = findings[from];
@@ -221,8 +231,8 @@ public final class StoreSeries {
     }
 
     /**
-     * Distributes the check counts of step {@code from} of another series evenly over {@code count} steps of this
-     * series.
+     * Adds the check counts of one time step of another store history, spread evenly over {@code count} time steps of
+     * this one. For example, 20 checks in ten seconds become 2 checks in each second.
      */
     void addChecks(int first, int count, StoreSeries other, int from) {
         other.apps.forEach((app, reasons) -> reasons.forEach((reason, counts) -> {

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * thread, which passes the time steps in order.
  */
 public final class ThresholdSimulation {
-    /** A predicted growth in load below this value is treated as a rounding error. */
+    /**
+     * When the simulation estimates how fast the lag was growing, growth below this value is ignored as a rounding
+     * error of the stored history.
+     */
     private static final double LEAST_GROWTH = 0.01;
 
     private final MetricSpec metric;
@@ -29,13 +32,16 @@ public final class ThresholdSimulation {
     /** How the simulated threshold would have changed the checks of one time step. */
     enum CheckEffect {
         AS_IT_WAS,
-        /** All checks would have been refused, except those of exempt apps. */
+        /** With the simulated threshold, all checks would have been refused, except those of exempt apps. */
         REFUSED,
-        /** No check would have been refused because of a metric's value. */
+        /** With the simulated threshold, no check would have been refused because a metric was too high. */
         ALLOWED
     }
 
-    /** The simulated effect on one time step, and the host that would have caused a refusal. */
+    /**
+     * How the simulated threshold would have changed the checks of one time step, and which host would have exceeded
+     * that threshold.
+     */
     record StepOutcome(CheckEffect effect, @Nullable InstanceKey host) {
         static final StepOutcome AS_IT_WAS = new StepOutcome(CheckEffect.AS_IT_WAS, null);
     }
@@ -50,7 +56,7 @@ public final class ThresholdSimulation {
         this.firstMetric = store.metrics().getFirst().name();
     }
 
-    /** Returns the simulated threshold. */
+    /** Returns the hypothetical threshold against which the history is replayed. */
     public double threshold() {
         return threshold;
     }
@@ -60,14 +66,18 @@ public final class ThresholdSimulation {
         return !Double.isNaN(latest);
     }
 
-    /** Returns the last recorded threshold, or null if the metric has no history or is watch-only. */
+    /**
+     * Returns the threshold that was really configured at the end of the replayed history, or null if the metric has no
+     * history or is only monitored.
+     */
     @Nullable Double inForce() {
         return metric.watch() || !isKnown() ? null : latest;
     }
 
     /**
-     * Returns whether the simulated threshold is at most the lowest recorded threshold, so that it can only add
-     * throttling. Always true for a watch-only metric.
+     * Returns whether the simulated threshold is at least as strict as every threshold in the replayed history, so that
+     * it can only cause more throttling. Always true for a metric that is only monitored, and so never throttled
+     * anything.
      */
     public boolean onlyAddsThrottling() {
         return metric.watch() || threshold <= lowest;
@@ -104,7 +114,8 @@ public final class ThresholdSimulation {
         boolean refused = !metric.watch() && (isHigh(found.reason()) || found.reason() == Reason.RECOVERING);
         boolean recovers = advanceRecovery(firstMetricValue(store, step), isHigh || isHighElsewhere, stepMillis);
         boolean refuses = isHigh || recovers;
-        // In a step that already had refusals, a lower threshold would have refused more of the checks.
+        // The simulated threshold changes nothing if it leads to the recorded decision. The exception is a lower
+        // threshold in a time step that already had refusals: it would have refused more of that step's checks.
         boolean isNothingNew = metric.watch() ? !refuses : refuses == refused && (!refuses || threshold >= latest);
         if (isNothingNew || (equalsSimulatedThreshold(latest) && !metric.watch())) {
             return StepOutcome.AS_IT_WAS;
@@ -114,7 +125,10 @@ public final class ThresholdSimulation {
                 : isHighElsewhere ? StepOutcome.AS_IT_WAS : new StepOutcome(CheckEffect.ALLOWED, null);
     }
 
-    /** Returns the value of the store's first metric, which decides when recovery ends, or NaN if there is no value. */
+    /**
+     * Returns the recorded value of the store's first metric in a time step, or NaN if there is none. After an
+     * overload, this metric decides when the store allows writes again.
+     */
     private double firstMetricValue(StoreSeries store, int step) {
         @Nullable Finding[] findings = store.metrics().get(firstMetric);
         Finding found = findings == null ? null : findings[step];

@@ -27,7 +27,7 @@ public record ThrottledApp(
         long millis,
         long longestMillis,
         long byRuleMillis) {
-    /** Maximum number of hosts listed as the cause of an app's throttling. */
+    /** Maximum number of lagging or failing hosts that a report lists as the cause of an app's throttling. */
     static final int MAX_HOSTS = 5;
 
     public ThrottledApp {

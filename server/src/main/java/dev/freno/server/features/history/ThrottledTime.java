@@ -53,7 +53,8 @@ record ThrottledTime(long millis, long longestMillis, long stretchMillis, long s
         }
         long rest = Math.max(MIN_SLEEP_MILLIS, stepMillis / (refused + allowed));
         long part = Math.min(stepMillis, refused * rest);
-        // If the app was already waiting, the refused checks finish that wait. Otherwise they start a new wait.
+        // This time step has both refused and allowed checks. If the app was already waiting, assume that the refused
+        // checks came first and prolonged that wait. Otherwise count them as a new, short wait.
         return silentMillis == NOT_WAITING
                 ? endWait().extendWait(part, NOT_WAITING)
                 : extendWait(part, NOT_WAITING).endWait();

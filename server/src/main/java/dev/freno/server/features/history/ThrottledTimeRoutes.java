@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * threshold. Both use the merged history of all nodes.
  */
 public final class ThrottledTimeRoutes {
-    /** Maximum number of apps named in the text of a what-if response. */
+    /** Maximum number of apps named in the summary text of {@code /what-if}, which simulates another threshold. */
     private static final int MAX_NAMED = 3;
 
     private final HistoryRoutes history;

@@ -34,7 +34,9 @@ public final class ThrottledTimeTally {
         final Map<Reason, Long> refused = new EnumMap<>(Reason.class);
         final Map<InstanceKey, Long> hosts = new HashMap<>();
 
-        /** Whether the app's latest refusal came from a rule rather than from the store's state. */
+        /**
+         * Whether the app's latest refused check was refused by a rule, rather than because of lag or another metric.
+         */
         boolean isByRule;
 
         @Nullable InstanceKey host;
@@ -43,7 +45,7 @@ public final class ThrottledTimeTally {
     }
 
     /**
-     * Creates an empty tally of throttled time.
+     * Creates an accumulator that sums up how long each app was throttled within a time range.
      *
      * @param fromMillis start of the counted range; earlier steps in a batch are ignored
      * @param simulation another threshold to simulate, or null to count what really happened
@@ -54,7 +56,7 @@ public final class ThrottledTimeTally {
         this.simulation = simulation;
     }
 
-    /** Adds the next batch of the store's history to the totals. */
+    /** Adds the next chronological part of the store's history to each app's throttled time. */
     public void add(TimeSteps steps, StoreSeries store) {
         store.apps().keySet().stream()
                 .filter(app -> apps.size() < MAX_APPS)

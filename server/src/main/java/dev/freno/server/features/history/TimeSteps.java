@@ -10,7 +10,7 @@ package dev.freno.server.features.history;
  * @param count number of steps, at least 1
  */
 public record TimeSteps(long fromMillis, long stepMillis, int count) {
-    /** Maximum number of time steps that a history request may ask for. */
+    /** Maximum number of data points per time series that a history request may ask for. */
     public static final int MAX_POINTS = 1_000;
 
     private static final int SECOND = 1_000;
@@ -21,7 +21,10 @@ public record TimeSteps(long fromMillis, long stepMillis, int count) {
         }
     }
 
-    /** Divides a time range into at most {@code points} steps, each a whole number of seconds long. */
+    /**
+     * Creates a time axis that covers a time range with at most {@code points} equal intervals, each a whole number of
+     * seconds long.
+     */
     public static TimeSteps covering(long fromMillis, long toMillis, int points) {
         long from = Math.floorDiv(fromMillis, SECOND);
         long seconds = Math.max(1, Math.ceilDiv(toMillis, SECOND) - from);

@@ -24,18 +24,19 @@ public record WhatIfResult(
         boolean isKnown,
         @Nullable Double inForce) {
 
-    /** How the simulated throttled times relate to what would really have happened. */
+    /** How reliable the throttled times are that were computed by replaying the history with another threshold. */
     public enum Reliability {
         /**
-         * The simulated times are an upper bound, because throttled apps would have caused less lag than was recorded.
+         * The simulated threshold is stricter than the real one, so the simulated throttled times are an upper bound:
+         * throttled apps would have written less, and caused less lag than was recorded.
          */
         UPPER("That is an upper bound: apps that are held write less, and cause less lag."),
         /**
-         * The simulated times are no upper bound, because unthrottled apps would have caused lag that was never
-         * recorded.
+         * The simulated threshold is looser than the real one was at some time, so the simulated throttled times may be
+         * too low: apps would have written more, and caused more lag than was recorded.
          */
         NONE("That is no upper bound: apps that are not held write more, and cause lag that nobody has seen."),
-        /** The simulated times are exact, because the simulated threshold is the one that was in force. */
+        /** The simulated threshold equals the real one, so the simulated throttled times are exact. */
         EXACT("That is the threshold that was in force.");
 
         private final String text;
@@ -51,7 +52,7 @@ public record WhatIfResult(
     }
 
     /**
-     * The recorded and the simulated throttling of one app.
+     * How long one app was really throttled, and how long it would have been throttled with the simulated threshold.
      *
      * @param was null if the app was not throttled
      * @param wouldBe null if the app would not have been throttled
@@ -81,7 +82,10 @@ public record WhatIfResult(
         }
     }
 
-    /** Pairs each app's recorded throttling with its simulated throttling. */
+    /**
+     * Builds the result of a threshold simulation, which compares for each app the real with the simulated throttled
+     * time.
+     */
     public static WhatIfResult of(List<ThrottledApp> was, List<ThrottledApp> wouldBe, ThresholdSimulation simulation) {
         Map<String, ThrottledApp> before = new HashMap<>();
         was.forEach(app -> before.put(app.app(), app));

@@ -37,14 +37,17 @@ final class AuditLog implements AutoCloseable {
     static final int MAX_WAITING = 10_000;
 
     /**
-     * Maximum number of refused logins and requests written in one {@link #WINDOW}, so that a flood of them cannot
+     * Maximum number of refused logins and requests that are audited in ten seconds, so that a flood of them cannot
      * rotate older lines out of the audit file.
      */
     static final int MAX_REFUSALS = 100;
 
     static final Duration WINDOW = Duration.ofSeconds(10);
 
-    /** Time limit for writing a command's audit line. A command must not be executed after its client has timed out. */
+    /**
+     * Time limit for writing an operator's command to the audit file before executing it. Without a limit, a slow disk
+     * could cause the command to be executed after its client has timed out.
+     */
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
@@ -59,7 +62,10 @@ final class AuditLog implements AutoCloseable {
     private final Outage outage = new Outage();
     private final AtomicLong missing = new AtomicLong();
 
-    /** Number of dropped lines that the audit file does not mention yet. */
+    /**
+     * Number of audit lines that were dropped and not yet reported. The next successful write adds a line with this
+     * number to the audit file.
+     */
     private final AtomicLong unreportedDrops = new AtomicLong();
 
     /** A queued audit line, and a future that completes when the line is on disk. */
@@ -76,7 +82,8 @@ final class AuditLog implements AutoCloseable {
                 : new RotatingLineFile(settings.file(), settings.maxBytes(), settings.keep(), true);
         // Open the file now, so that an unwritable audit file is reported before the first command.
         writer.execute(() -> write(List.of()));
-        // Flush periodically. Otherwise the count of dropped lines would be written only with the next audit line.
+        // Flush the audit log periodically, so that the number of dropped lines reaches the file even if nothing else
+        // is audited.
         writer.repeatAfter(WINDOW, this::flushQueue);
     }
 
@@ -231,8 +238,8 @@ final class AuditLog implements AutoCloseable {
     }
 
     /**
-     * Starts the audit line of a command. The line before the execution and the line with the outcome have the same
-     * timestamp.
+     * Starts the JSON audit line of an operator's command. With {@code Audit.Required}, a command gets two lines, one
+     * before its execution and one with the outcome, and both carry the command's own timestamp.
      */
     private JsonWriter beginCommandLine(RuleCommand command, Sender sender) {
         long at = command.origin().atMillis();

@@ -74,8 +74,9 @@ final class EventRoutes {
     }
 
     /**
-     * Builds the request for other nodes with absolute timestamps, because clocks differ. The timestamps come first, so
-     * they override the client's own {@code from} and {@code to}.
+     * Builds the URL with which an {@code /events} query is forwarded to the other nodes. The time range is sent as
+     * absolute timestamps, because the nodes' clocks differ. These parameters come first, so they override the client's
+     * own {@code from} and {@code to}.
      */
     private static String buildPeerUrl(Call call, Journal.Query query) {
         String clientQuery = call.target()
@@ -84,7 +85,10 @@ final class EventRoutes {
         return "/events?format=json&from=" + query.fromMillis() + "&to=" + query.toMillis() + "&" + clientQuery;
     }
 
-    /** Returns all lower-case names that a skip-host command may have used for the hosts of a store. */
+    /**
+     * Returns the names of a store's hosts in every form that a skip-host command accepts (with or without port and
+     * store), in lower case. They are used to find the skip-host events that concern the store.
+     */
     private Set<String> hostNamesOf(@Nullable String store) {
         Set<String> names = new HashSet<>();
         for (LiveStore live : node.stores().all()) {

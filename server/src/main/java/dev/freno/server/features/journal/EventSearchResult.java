@@ -21,12 +21,12 @@ import java.util.Set;
  */
 public record EventSearchResult(List<Entry> entries, boolean more) {
     /**
-     * Equal host events from different nodes within this time are duplicates. The window is wide because followers
-     * probe less often than the leader.
+     * If several freno nodes report the same event about a database host within this time, the event is listed only
+     * once. The window is wide because followers probe less often than the leader.
      */
     static final Duration DUPLICATE_WINDOW = Duration.ofSeconds(15);
 
-    /** An event that is kept in the merged result, and the nodes that reported it. */
+    /** An event in the merged event list of all freno nodes, with the names of the nodes that reported it. */
     private record MergedEvent(Entry entry, Set<String> nodes) {
         boolean isDuplicatedBy(Entry other) {
             return !nodes.contains(other.node())
@@ -51,7 +51,8 @@ public record EventSearchResult(List<Entry> entries, boolean more) {
     public static EventSearchResult merge(List<EventSearchResult> answers, int limit) {
         List<Entry> oldestFirst = answers.stream()
                 .flatMap(answer -> answer.entries.stream())
-                .distinct() // a node started from a copy of another node's files reports the same events
+                // Remove exact duplicates: a node started from a copy of another node's files reports the same events.
+                .distinct()
                 .sorted(Entry.NEWEST_FIRST.reversed())
                 .toList();
         List<MergedEvent> kept = new ArrayList<>();
@@ -60,7 +61,8 @@ public record EventSearchResult(List<Entry> entries, boolean more) {
                 kept.add(new MergedEvent(entry, new HashSet<>(Set.of(entry.node()))));
             }
         }
-        // If a node's result was truncated, the merged list is complete only back to that result's oldest event.
+        // If the limit truncated one node's event list, drop all events older than that list's oldest event. Otherwise
+        // the merged list would silently lack that node's older events.
         long complete = answers.stream()
                 .filter(answer -> answer.more && !answer.entries.isEmpty())
                 .mapToLong(answer -> answer.entries.getLast().atMillis())
@@ -76,8 +78,8 @@ public record EventSearchResult(List<Entry> entries, boolean more) {
     }
 
     /**
-     * Returns whether another node reported the same host event shortly before, and if so adds this node to that
-     * report.
+     * Returns whether an event about a database host duplicates one that another freno node reported shortly before. If
+     * so, the event's node is added to the reporters of the earlier event.
      */
     private static boolean mergeIfDuplicate(List<MergedEvent> kept, Entry entry) {
         if (entry.topic() != Topic.HOSTS && entry.topic() != Topic.HOST_SOURCES) {

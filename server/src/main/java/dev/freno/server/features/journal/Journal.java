@@ -34,13 +34,16 @@ import org.slf4j.LoggerFactory;
  * are only counted. Thread-safe.
  */
 final class Journal implements AutoCloseable {
-    /** The time window of the journal's rate limits. */
+    /** The period over which events are counted for the event journal's rate limits. */
     static final Duration WINDOW = Duration.ofSeconds(10);
 
-    /** Maximum number of events kept in each category of the journal. */
+    /** Maximum number of events that the journal keeps in each category, such as rule changes or host failures. */
     static final int MAX_KEPT = 10_000;
 
-    /** Maximum number of store events, and separately of host events, recorded in one {@link #WINDOW}. */
+    /**
+     * Rate limit of the event journal: at most this many events about stores, and as many about hosts, are recorded in
+     * ten seconds.
+     */
     static final int MAX_AT_ONCE = 500;
 
     static final int MAX_REFUSALS_AT_ONCE = 100;
@@ -64,10 +67,13 @@ final class Journal implements AutoCloseable {
 
     // Each category of events has its own capacity, so a flood in one category cannot evict the events of another.
 
-    /** Changes to rules, configuration and access. These events cannot be reconstructed, so they have no rate limit. */
+    /**
+     * The journal's events about changes to rules, configuration and access. They have no rate limit, because a dropped
+     * event could not be reconstructed from other data.
+     */
     private final EventCategory changes;
 
-    /** Refused logins and requests, which any client can cause in unlimited numbers. */
+    /** The journal's events about refused logins and requests, which any client can cause in unlimited numbers. */
     private final EventCategory refusals;
 
     /** Events about stores and about the group of freno nodes. */
@@ -82,7 +88,8 @@ final class Journal implements AutoCloseable {
     private final Outage outage = new Outage();
 
     /**
-     * The events of one category, newest first, guarded by this object's monitor. Only the writer thread uses the file.
+     * One category of the event journal, such as host events, with its own capacity, rate limit and file. The events
+     * are kept newest first and guarded by this object's monitor. Only the writer thread uses the file.
      */
     private static final class EventCategory {
         private final String name;
@@ -141,7 +148,9 @@ final class Journal implements AutoCloseable {
         writer.repeatAfter(WINDOW, this::reportDroppedEvents);
     }
 
-    /** Records an event in its category, unless the category's rate limit is exceeded. */
+    /**
+     * Adds an event to the journal, unless too many events of its category have arrived within the rate-limit period.
+     */
     void add(Event event, Entry entry) {
         Moment now = moments.now();
         EventCategory category =
@@ -210,7 +219,8 @@ final class Journal implements AutoCloseable {
                     }
                 }
             } catch (NoSuchFileException none) {
-                // The file does not exist until the first event is written, or until the first rotation.
+                // A missing journal file is normal: the current file is created with the first event, and the rotated
+                // file with the first rotation.
             } catch (IOException e) {
                 LOG.warn("the events in {} cannot be read: {}", file, e.toString());
             }
@@ -286,8 +296,8 @@ final class Journal implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        // Expired events are hidden rather than deleted, because the clock may be temporarily wrong. Their number is
-        // bounded.
+        // Events older than the retention period are filtered out rather than deleted, because a wall clock that is
+        // briefly wrong would otherwise destroy them. The journal's capacity still bounds their memory use.
         long oldest = moments.now().epochMillis() - retention.toMillis();
         List<Entry> found = new ArrayList<>();
         for (EventCategory category : categories) {

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the event journal and the audit log on separate threads, so that a command that waits for its audit line is not
- * delayed by the journal's disk.
+ * The feature that passes each event to the event journal and to the audit log. Each has its own writer thread, so that
+ * a command that waits for its audit line is not delayed by slow writes of the journal.
  */
 final class JournalFeature implements Feature {
     private static final Logger LOG = LoggerFactory.getLogger(JournalFeature.class);

@@ -82,7 +82,8 @@ public final class RotatingLineFile implements AutoCloseable {
             try {
                 Files.move(rotatedPath(number), rotatedPath(number + 1), StandardCopyOption.REPLACE_EXISTING);
             } catch (NoSuchFileException none) {
-                // Fewer rotations than the limit have happened, so this numbered file does not exist yet.
+                // There is nothing to rename, because the file has not yet been rotated often enough for this number to
+                // exist.
             }
         }
         return ensureOpen();

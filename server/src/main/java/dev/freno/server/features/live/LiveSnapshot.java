@@ -18,15 +18,17 @@ import org.jspecify.annotations.Nullable;
  * last changed, so a client can be sent only the changes since the version that it last received. Not thread-safe.
  */
 final class LiveSnapshot {
-    /** Maximum number of events in a snapshot. */
+    /** Maximum number of recent events that the web page's live data includes. */
     static final int MAX_EVENTS = EventBus.MAX_KEPT;
 
-    /** The snapshot version of a client that has received nothing yet. */
+    /**
+     * The version number assumed for a browser that has not received any live data yet, and so needs the full state.
+     */
     private static final long NO_VERSION = 0;
 
     /**
-     * Number of snapshot versions for which a removal is remembered. A client that is further behind gets a full
-     * snapshot.
+     * For this many versions of the web page's live data, freno remembers that a store or app was removed, so that it
+     * can notify browsers. A browser that is further behind gets the full state instead of the changes.
      */
     private static final long REMEMBERED_VERSIONS = 600;
 
@@ -36,8 +38,8 @@ final class LiveSnapshot {
     private final FragmentSet events = new FragmentSet();
 
     /**
-     * Prefix of all snapshot ids of this process, so that ids from another node or an earlier run are recognized as
-     * invalid.
+     * Prefix of the version ids that this process sends to browsers. A browser that sends back an id from another node
+     * or from before a restart is recognized by the prefix, and gets the full state.
      */
     private final String idPrefix;
 
@@ -46,14 +48,14 @@ final class LiveSnapshot {
     private long atMillis;
 
     /**
-     * One JSON fragment of the snapshot, such as a store or an app.
+     * The JSON of one item on the web page, such as a store or an app, and the version in which the item last changed.
      *
      * @param changeKey a value that changes exactly when clients need the fragment again
      * @param json empty if the item was removed
      */
     private record JsonFragment(String name, Object changeKey, String json, long changed) {}
 
-    /** The snapshot's JSON fragments of one kind (stores, apps, fields or events), by name. */
+    /** The JSON of all items of one kind on the web page (stores, apps, top-level fields or events), by name. */
     final class FragmentSet {
         private final NavigableMap<String, JsonFragment> byName = new TreeMap<>();
 
@@ -64,7 +66,10 @@ final class LiveSnapshot {
             }
         }
 
-        /** Marks the fragments whose names fail the predicate as removed, and drops old removal markers. */
+        /**
+         * Marks each item whose name fails the predicate as removed, so that browsers are notified of the removal.
+         * Markers older than {@link #REMEMBERED_VERSIONS} are dropped.
+         */
         void retain(Predicate<String> isThere) {
             byName.values().removeIf(part -> part.json.isEmpty() && part.changed <= version - REMEMBERED_VERSIONS);
             byName.replaceAll((name, part) -> part.json.isEmpty() || isThere.test(name)
@@ -80,7 +85,7 @@ final class LiveSnapshot {
     }
 
     /**
-     * A snapshot update for one client.
+     * One update of the web page's live data, to be sent to a browser.
      *
      * @param id the snapshot's id, which the client sends back to get later changes
      * @param isAll whether the update is a full snapshot rather than only the changes
@@ -88,12 +93,13 @@ final class LiveSnapshot {
      */
     record SnapshotUpdate(String id, boolean isAll, Buffer json) {}
 
-    /** Creates an empty snapshot. */
     LiveSnapshot(long nowMillis) {
         idPrefix = Long.toString(nowMillis, Character.MAX_RADIX) + "-";
     }
 
-    /** Starts the next snapshot version. Fragments that are not set again keep their content. */
+    /**
+     * Starts the next version of the web page's live data. Items that are not set again keep their previous content.
+     */
     void beginVersion(long nowMillis) {
         version++;
         atMillis = nowMillis;
@@ -101,8 +107,8 @@ final class LiveSnapshot {
     }
 
     /**
-     * Sets a group of top-level JSON fields, keyed by the first field's name. The supplier returns an unclosed JSON
-     * object.
+     * Sets one or more top-level JSON fields of the web page's live data, which are sent to browsers as a unit. The
+     * name is that of the first field, and the supplier returns a JSON object without its closing brace.
      */
     void put(String name, Object changeKey, Supplier<JsonWriter> json) {
         fields.put(name, changeKey, () -> json.get().text().substring(1));
@@ -118,7 +124,8 @@ final class LiveSnapshot {
     }
 
     /**
-     * Returns the changes since a client's last snapshot. The result is cached for all clients at the same version.
+     * Returns what has changed in the web page's live data since the version that a client last received. The result is
+     * cached for other clients at the same version.
      *
      * @param id the snapshot id that the client sent, or null to get a full snapshot
      */
@@ -128,7 +135,8 @@ final class LiveSnapshot {
             try {
                 clientVersion = Long.parseLong(id, idPrefix.length(), id.length(), 10);
             } catch (NumberFormatException none) {
-                // A malformed snapshot id is treated like a missing one, so the client gets a full snapshot.
+                // The client sent a malformed version id. Treat the id as missing, so that the client gets the full
+                // state.
             }
         }
         boolean isKnown = clientVersion > NO_VERSION

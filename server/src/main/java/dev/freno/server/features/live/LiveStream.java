@@ -43,7 +43,9 @@ import org.slf4j.LoggerFactory;
  * ({@code /events/stream}). Snapshots are built only while a client requests them. Thread-safe.
  */
 final class LiveStream {
-    /** Maximum number of concurrent event streams. */
+    /**
+     * Maximum number of clients, such as open browser tabs, that may receive {@code /events/stream} at the same time.
+     */
     static final int MAX_VIEWERS = 1_000;
 
     /** Maximum number of concurrent event streams for one client, identified by its login or else by its address. */
@@ -51,7 +53,10 @@ final class LiveStream {
 
     private static final long TICK_MILLIS = Duration.ofSeconds(1).toMillis();
 
-    /** A snapshot younger than this is reused instead of being rebuilt. */
+    /**
+     * The web page's live data is rebuilt only if it is older than this, so that all viewers share one rebuild per
+     * second.
+     */
     private static final long MAX_SNAPSHOT_AGE_NANOS = Duration.ofMillis(900).toNanos();
 
     private static final long FAILURE_LOG_NANOS = Duration.ofMinutes(1).toNanos();
@@ -66,7 +71,10 @@ final class LiveStream {
     private final UnsentBytes unsent;
     private final LiveView view;
 
-    /** The only thread that may use the {@link LiveView}. */
+    /**
+     * The single worker thread that builds the web page's live data. {@link LiveView} is not thread-safe, and is used
+     * only on this thread.
+     */
     private final WorkerExecutor thread;
 
     private final Set<Viewer> viewers = ConcurrentHashMap.newKeySet();
@@ -74,7 +82,10 @@ final class LiveStream {
     private final long samplingTimer;
     private int admitted;
     private boolean closed;
-    /** The latest snapshot refresh, which yields its completion time in monotonic nanoseconds. */
+    /**
+     * The running or most recent rebuild of the web page's live data. The future yields the time at which the rebuild
+     * finished, in monotonic nanoseconds.
+     */
     private @Nullable Future<Long> latestRefresh;
 
     /** Time of the last log message about a failure to build updates for the event streams. */
@@ -91,13 +102,16 @@ final class LiveStream {
         private final Identities identitiesAtLogin = node.access().identities();
         private final Promise<Void> over = Promise.promise();
 
-        /** The id of the last snapshot that was sent to this client. */
+        /**
+         * The id of the last version of the live data that this client received. The next message holds the changes
+         * since.
+         */
         private @Nullable String lastSnapshotId;
 
         /** Whether a message for this client is being built or sent. */
         private boolean busy;
 
-        /** Starts streaming updates in response to a request. */
+        /** Starts sending the web page's live data to the requesting client: once now, and then every second. */
         Viewer(RequestContext request) {
             this.request = request;
             this.response = request.request().response();
@@ -105,7 +119,8 @@ final class LiveStream {
             this.lastSnapshotId = request.request().getHeader("last-event-id");
             response.exceptionHandler(broken -> over.tryComplete());
             response.closeHandler(closed -> over.tryComplete());
-            // Align all viewers to the full second, so that one snapshot refresh serves all of them.
+            // Send to all browsers on the full second, so that the live data has to be rebuilt only once for all of
+            // them.
             long untilTick = TICK_MILLIS - node.moments().now().epochMillis() % TICK_MILLIS;
             long timer = vertx.setPeriodic(untilTick, TICK_MILLIS, tick -> sendUpdate());
             over.future().onComplete(gone -> vertx.cancelTimer(timer));
@@ -128,8 +143,9 @@ final class LiveStream {
         }
 
         /**
-         * Formats an update as a server-sent event. Only a full snapshot has the {@code You} field, which signals the
-         * client to discard its old state.
+         * Formats an update of the web page's live data as a server-sent event. Only an update with the full state
+         * includes the JSON field {@code You} (the caller's identity), which signals the browser to discard its old
+         * state.
          */
         private SnapshotUpdate toServerSentEvent(SnapshotUpdate update) {
             Buffer message = Buffer.buffer("id: " + update.id() + "\ndata: ")
@@ -154,7 +170,9 @@ final class LiveStream {
                 if (sent.succeeded()) {
                     request.client().reads();
                     lastSnapshotId = update == null ? lastSnapshotId : update.id();
-                } else { // the connection may have closed before its handlers were set
+                } else {
+                    // The client has disconnected. Its close handler may never run, if the connection closed before the
+                    // handler was set.
                     over.tryComplete();
                 }
                 busy = false;
@@ -171,7 +189,10 @@ final class LiveStream {
         }
     }
 
-    /** Starts the periodic sampling of store loads and check counts that snapshots need. */
+    /**
+     * Creates the source of the web page's live data, and starts sampling store loads and check counts for the page's
+     * charts.
+     */
     LiveStream(Node node) {
         this.vertx = node.vertx();
         this.node = node.parts();
@@ -188,8 +209,8 @@ final class LiveStream {
     }
 
     /**
-     * Handles {@code /now}: returns a full snapshot, or only the changes since the snapshot id in the {@code after}
-     * parameter.
+     * Handles {@code /now}: returns the full live data of the web page, or only the changes since the version that the
+     * query parameter {@code after} names.
      */
     public Future<Answer> serveSnapshot(Call call) throws Rejected {
         RequestContext request = call.context();
@@ -198,15 +219,16 @@ final class LiveStream {
             throw Rejected.general(HttpResponseStatus.SERVICE_UNAVAILABLE, "this node does not lead");
         }
         return computeUpdate(request, after, update -> {
-            // The after parameter is echoed only if it is a valid snapshot id, so it needs no JSON escaping.
+            // The client's query parameter "after" is copied into the JSON without escaping. That is safe, because it
+            // is copied only if it is a valid version id.
             String ids = ",\"Id\":\"" + update.id() + '"' + (update.isAll() ? "" : ",\"After\":\"" + after + '"');
             return Answer.json(update.json().copy().appendString(ids + callerField(request.caller()) + "}\n"));
         });
     }
 
     /**
-     * Handles {@code /events/stream}: sends a full snapshot and then its changes. The future completes when the client
-     * disconnects or the node stops.
+     * Handles {@code /events/stream}: sends the full live data of the web page, and then the changes every second. The
+     * future completes when the client disconnects or the node stops.
      */
     public Future<Answer> serveEventStream(Call call) throws Rejected {
         RequestContext request = call.context();
@@ -231,7 +253,8 @@ final class LiveStream {
     }
 
     /**
-     * Returns the JSON field {@code You} with the caller's name and access level, for appending to an unclosed object.
+     * Returns the JSON text {@code ,"You":{...}} with the caller's login name and access level, to be appended to a
+     * JSON object that is not closed yet.
      */
     private static String callerField(Caller caller) {
         JsonWriter you = JsonWriter.object()
@@ -263,7 +286,8 @@ final class LiveStream {
     }
 
     /**
-     * Computes the changes since a client's last snapshot, and converts them with {@code make} on the view's thread.
+     * Refreshes the web page's live data, computes the changes since the version that a client last received, and
+     * formats them with the given function on the worker thread.
      */
     private <T> Future<T> computeUpdate(
             RequestContext caller, @Nullable String lastSnapshotId, Function<SnapshotUpdate, T> make) {
@@ -273,7 +297,7 @@ final class LiveStream {
     }
 
     /**
-     * Rebuilds the snapshot, unless a rebuild is in progress or has just finished.
+     * Rebuilds the web page's live data, unless a rebuild is in progress or has just finished.
      *
      * @param requester the request that needs the snapshot; this method runs on that request's event loop
      */
@@ -290,7 +314,8 @@ final class LiveStream {
         if (node.group().isLeading()) {
             next = runOnViewThread(() -> view.refreshLocally(List.of()));
         } else if (node.group().status().leader() == null) {
-            // Without a leader, no node monitors the group's members, so query their status directly.
+            // Normally the leader monitors which freno nodes are up. There is no leader now, so query each node's
+            // status directly.
             next = others.ask(caller, "/consensus/status", member -> true)
                     .compose(answers -> runOnViewThread(() -> view.refreshLocally(answers)));
         } else {
@@ -303,8 +328,9 @@ final class LiveStream {
     }
 
     /**
-     * Picks the request on whose behalf other nodes are queried. Prefers a caller who does not use this node's local
-     * token, which other nodes would reject. All viewers see the same data.
+     * Chooses the client request whose login is used to fetch the web page's live data from other freno nodes. Avoids a
+     * client that logged in with this node's local token, which other nodes would reject. Any client will do, because
+     * all clients see the same data.
      */
     private RequestContext pickForwardableRequest(RequestContext requester) {
         return Stream.concat(Stream.of(requester), viewers.stream().map(viewer -> viewer.request))

@@ -35,7 +35,8 @@ public final class LiveType implements FeatureType {
             routes.waiting(
                     "/page/vendor/:file", OPEN, call -> page.servePageFile(call, "vendor/" + call.parameter("file")));
             routes.waiting("/favicon.ico", OPEN, call -> page.servePageFile(call, "icon-ok.svg"));
-            // /docs needs its own index page, because relative links resolve differently without the trailing slash.
+            // The URL /docs needs a different index page than /docs/, because browsers resolve relative links
+            // differently without the trailing slash.
             routes.waiting("/docs", OPEN, call -> page.serveManualFile(call, "above/index.html"));
             routes.waiting("/docs/", OPEN, call -> page.serveManualFile(call, "index.html"));
             routes.waiting("/docs/:file", OPEN, call -> page.serveManualFile(call, call.parameter("file")));

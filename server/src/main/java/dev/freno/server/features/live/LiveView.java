@@ -39,19 +39,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the node's {@link LiveSnapshot}. Data that needs a history, such as store loads, is sampled continuously at
- * little cost. Everything else is read only when a client requests a snapshot. Used by one thread, which may block.
+ * Gathers the live data that the web page shows (stores, apps, rules and events) into a {@link LiveSnapshot}. Values
+ * for charts, such as each store's load, are sampled continuously at little cost. Everything else is read only when a
+ * client requests the data. Used by one thread, which may block.
  */
 final class LiveView {
-    /** The interval at which {@link #sample} must be called. */
+    /** Interval at which store loads and check counts are sampled for the web page. */
     static final Duration SAMPLE_INTERVAL = Duration.ofMillis(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveView.class);
 
-    /** How long a follower keeps showing the leader's last snapshot while the leader does not respond. */
+    /**
+     * How long a follower's web page keeps showing the data last fetched from the leader while the leader does not
+     * respond.
+     */
     private static final long LEADER_TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** Topics of events that each node records locally, and that the leader's snapshot therefore lacks. */
+    /**
+     * The kinds of events that each freno node records about itself. A follower adds its own events of these kinds to
+     * the data that it fetches from the leader for the web page.
+     */
     private static final Set<Topic> LOCAL_TOPICS = Set.of(Topic.GROUP, Topic.CONFIGURATION, Topic.ACCESS);
 
     private static final int LEADER_IDS = 3;
@@ -63,7 +70,8 @@ final class LiveView {
     private final Map<StoreKey, LoadHistory> loads = new HashMap<>();
 
     /**
-     * The store names and exception classes of rendering bugs that were already logged, so that each is logged once.
+     * Remembers which exception class has been logged for which store, so that a bug in displaying a store is logged
+     * once rather than every second.
      */
     private final Set<String> unreadable = new HashSet<>();
 
@@ -73,13 +81,17 @@ final class LiveView {
     private @Nullable Long leadsSince;
     private @Nullable Long noLeaderSince;
 
-    /** The wall-clock time of each node's last observed response. Updated only while snapshots are requested. */
+    /**
+     * The wall-clock time at which each freno node was last seen to respond. Updated only while a client watches the
+     * web page's live data.
+     */
     private final Map<String, Long> lastResponseMillis = new HashMap<>();
 
     /**
-     * The ids of the last distinct snapshots received from the leader; empty while this node shows its own data.
-     * Changes are requested since the oldest id, because a leader of version 1.0.0 sends only the newest part of a
-     * store's load history to clients that name one of its two latest snapshots.
+     * The version ids of the last few updates of the web page's data that this follower fetched from the leader; empty
+     * while this node shows its own data. The follower requests changes since the oldest id, for compatibility with
+     * freno 1.0.0: such a leader sends only the newest points of a store's load chart to a client that names one of the
+     * two latest versions.
      */
     private final Deque<String> leaderIds = new ArrayDeque<>();
 
@@ -157,7 +169,7 @@ final class LiveView {
     }
 
     /**
-     * Rebuilds the snapshot from this node's own data.
+     * Rebuilds the web page's live data from this node's own state, without the leader's data.
      *
      * @param others the other nodes' replies, which show which nodes are up while there is no leader; otherwise empty
      */
@@ -167,8 +179,9 @@ final class LiveView {
     }
 
     /**
-     * Rebuilds the snapshot from the leader's reply, because only the leader sees the apps' checks and probes the
-     * stores continuously. Falls back to local data if the leader does not respond.
+     * On a follower, rebuilds the web page's live data from the leader's response, because only the leader sees the
+     * apps' checks and probes the stores continuously. Falls back to this node's own state if the leader does not
+     * respond.
      */
     void refreshFromLeader(List<OtherNodes.PeerReply> answers) {
         beginSnapshot();
@@ -196,15 +209,18 @@ final class LiveView {
         }
     }
 
-    /** Starts a new snapshot version with the rules, which every node has locally. */
+    /**
+     * Starts a new version of the web page's live data, and adds the throttle rules, exemptions and skipped hosts, of
+     * which every node has its own copy.
+     */
     private void beginSnapshot() {
         sample();
         checks.readCounters();
         long now = node.moments().now().epochMillis();
         snapshot.beginVersion(now);
         Rules rules = node.group().rules().activeAt(now);
-        // An alert's rule is shown instead of an operator's weaker rule for the same app. The hidden rule is sent too,
-        // so that an operator who undoes a change can restore it.
+        // If both an alert and an operator throttle the same app, the web page shows only the stronger rule. Also send
+        // an operator's rule that an alert hides, so that the page can restore it when the operator undoes a change.
         List<Throttle> shown = List.copyOf(AppRule.byName(rules.throttles()));
         putRules("Rules", shown);
         Set<String> ofAlerts = shown.stream()
@@ -221,8 +237,8 @@ final class LiveView {
     }
 
     /**
-     * Fills the snapshot from local data. The leader is named only if it has responded or is this node, because
-     * otherwise this node cannot answer checks.
+     * Fills the web page's live data from this node's own state. The page names a leader only if the leader has
+     * responded or is this node, because with an unreachable leader this node cannot answer checks.
      */
     private void putLocalState(List<OtherNodes.PeerReply> others, boolean hasLeader) {
         leaderIds.clear();
@@ -234,7 +250,7 @@ final class LiveView {
     }
 
     /**
-     * Adds this node's name and status, and the current leader, to the snapshot.
+     * Adds this node's name and status, and the name of the current leader, to the web page's live data.
      *
      * @param name the leader's name, or null if no leader is known
      */
@@ -292,7 +308,8 @@ final class LiveView {
     private void putStores() {
         List<LiveStore> all = node.stores().all();
         Map<String, Integer> namesakes = new HashMap<>();
-        // Collect the waiting checks only of stores that refuse writes. On other stores, checks wait because of a rule.
+        // Find the checks with a "wait" parameter that are blocked because their store refuses writes. On a store that
+        // allows writes, a blocked check waits because of a throttle rule, and is listed separately.
         Map<StoreKey, List<Waiting.App>> waitingChecks = new HashMap<>();
         for (LiveStore store : all) {
             StoreKey key = store.key();
@@ -348,11 +365,14 @@ final class LiveView {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the apps that wait on a store because of a throttle rule rather than the store's state. */
+    /**
+     * Returns the apps that an active throttle rule currently blocks on a store, without the apps that are blocked by
+     * the store's lag or other metrics.
+     */
     private List<String> heldByRules(
             StoreKey store, Set<String> denied, List<String> waitForStore, Set<String> throttled) {
-        // Include pending checks, which are not counted until they are answered. If the store allows writes, they wait
-        // because of a rule.
+        // Include apps whose checks are still blocked by a "wait" parameter, because the check counters include a check
+        // only once it is answered. If the store allows writes, such a check can only be waiting because of a rule.
         return Stream.concat(
                         denied.stream(),
                         node.checker().waiting().apps(store).stream().map(Waiting.App::name))
@@ -391,8 +411,8 @@ final class LiveView {
     }
 
     /**
-     * Copies the changes from the leader's {@code /now} response into the snapshot. Stores and apps are copied
-     * unmodified.
+     * On a follower, copies the changes from the leader's {@code /now} response into the web page's live data. The JSON
+     * of stores and apps is copied unmodified.
      */
     private void applyLeaderResponse(Fields response) {
         if (response.has("Node")) {

@@ -7,7 +7,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store's highest load in each {@link #STEP} of the last 15 minutes, for the charts of the web page. Not thread-safe.
+ * The data for a store's chart on the web page: the highest load (metric value relative to its threshold) in each
+ * five-second interval of the last 15 minutes. Not thread-safe.
  */
 final class LoadHistory {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -16,7 +17,10 @@ final class LoadHistory {
 
     private static final int STEPS = (int) Duration.ofMinutes(15).dividedBy(STEP);
 
-    /** The highest load of each completed step, oldest first; NaN for steps in which the store lacked a value. */
+    /**
+     * The store's highest load (value relative to threshold) in each completed five-second interval, oldest first. NaN
+     * marks an interval in which the store's metric had no value.
+     */
     private final float[] loads = new float[STEPS];
 
     private long step;
@@ -30,13 +34,14 @@ final class LoadHistory {
     }
 
     /**
-     * Records the store's current load.
+     * Records the store's current load (metric value relative to its threshold) for the web page's chart.
      *
      * @param load NaN if the store has no value
      */
     void add(long nowMillis, float load) {
         long now = nowMillis / STEP.toMillis();
-        // If the wall clock was set back, this loop does not run, and the current step continues.
+        // Complete each five-second interval of the chart that has ended since the last call. If the wall clock was set
+        // back, no interval has ended, and the current one continues.
         for (long missing = Math.min(now - step, STEPS); missing > 0; missing--) {
             System.arraycopy(loads, 1, loads, 0, STEPS - 1);
             loads[STEPS - 1] = worst == Float.NEGATIVE_INFINITY ? Float.NaN : worst;
@@ -44,7 +49,9 @@ final class LoadHistory {
             worst = Float.NEGATIVE_INFINITY;
         }
         step = now;
-        worst = Math.max(worst, load); // NaN if either argument is NaN
+        // Math.max returns NaN if either argument is NaN, so one missing value marks the whole chart interval as
+        // missing.
+        worst = Math.max(worst, load);
     }
 
     /**
@@ -60,12 +67,12 @@ final class LoadHistory {
         return since == Refusal.NEVER ? null : refusesSinceMillis;
     }
 
-    /** Returns the number of the current step, counted from the Unix epoch. */
+    /** Returns the index of the chart's current five-second interval, counted from the Unix epoch. */
     long step() {
         return step;
     }
 
-    /** Returns the load of the last completed step, or NaN if there is none. */
+    /** Returns the store's highest load in the last completed five-second interval, or NaN if there is no value. */
     double last() {
         return completedSteps == 0 ? Double.NaN : rounded(loads[STEPS - 1]);
     }

@@ -115,7 +115,7 @@ final class PageRoutes {
     private static Map<String, StaticFile> read(String folder) throws IOException, NoSuchAlgorithmException {
         List<String> names = PAGE_FILES;
         if (folder.equals(DOCS)) {
-            // files.txt is absent if freno was built without the manual.
+            // The resource files.txt lists the files of the manual. It is absent if freno was built without the manual.
             names = PageRoutes.class.getResource(DOCS + "files.txt") == null
                     ? List.of()
                     : new String(readResource(DOCS + "files.txt"), StandardCharsets.UTF_8)

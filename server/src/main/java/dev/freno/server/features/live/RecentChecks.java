@@ -26,41 +26,50 @@ import org.jspecify.annotations.Nullable;
  * apps are waiting. Tracks as many apps and stores as {@link CheckCounters} does. Not thread-safe.
  */
 final class RecentChecks {
-    /** The interval at which {@link #endStep} must be called. */
+    /**
+     * The length of the time buckets in which recent checks are counted. {@link #endStep} must be called this often.
+     */
     static final Duration STEP = Duration.ofSeconds(5);
 
     private static final int STEPS = (int) Duration.ofMinutes(1).dividedBy(STEP);
 
     /**
-     * An app is shown as waiting for this many steps after a store refused it, even if the store allows writes again.
+     * The web page shows an app as waiting for this many five-second intervals after a store refused the app's check,
+     * even if the store allows writes again.
      */
     private static final int WAITS_STEPS = 2;
 
     /**
-     * Number of steps for which a refused app counts as throttled: the longest {@code Retry-After} that freno sends,
-     * plus ten seconds.
+     * For this many five-second intervals after a refused check, the web page assumes that the app is sleeping before a
+     * retry, and shows it as throttled. This is the longest {@code Retry-After} that freno sends, plus ten seconds.
      */
     private static final int HELD_STEPS =
             (int) Duration.ofSeconds(RetryAfter.LONGEST_SECONDS + 10).dividedBy(STEP);
 
-    /** Number of steps without a check after which an app is removed from the statistics. */
+    /** An app that sends no check for this many five-second intervals (five minutes) disappears from the web page. */
     private static final int KEPT_STEPS = (int) Duration.ofMinutes(5).dividedBy(STEP);
 
     private final Consumer<CheckCountConsumer> checks;
     private final NavigableMap<String, NavigableMap<StoreKey, CheckCounts>> apps = new TreeMap<>();
     private int knownSteps = 1;
 
-    /** The check counts of one app on one store, by outcome and by step, newest step first. */
+    /** The numbers of one app's allowed and refused checks on one store, in five-second intervals, newest first. */
     private static final class CheckCounts {
         private final long[] allowed = new long[STEPS];
         private final long[] byRule = new long[STEPS];
         private final long[] byStore = new long[STEPS];
         private int silentSteps;
 
-        /** Steps since a rule last refused the app, or {@link #HELD_STEPS} if a check was allowed since. */
+        /**
+         * Number of five-second intervals since a throttle rule last refused the app's check. Set to the maximum,
+         * {@link #HELD_STEPS}, once a later check is allowed.
+         */
         private int deniedSteps = HELD_STEPS;
 
-        /** Steps since the store last refused the app, or {@link #HELD_STEPS} if a check had another outcome since. */
+        /**
+         * Number of five-second intervals since the store's state, such as lag, last caused the app's check to be
+         * refused. Set to the maximum, {@link #HELD_STEPS}, once a later check has another result.
+         */
         private int refusedSteps = HELD_STEPS;
 
         /** Number of the app's pending checks that wait for the store to allow writes. */
@@ -79,8 +88,9 @@ final class RecentChecks {
         }
 
         /**
-         * Returns the checks per minute that were allowed, refused by a rule, and refused by the store. The minute's
-         * total is split like the newest checks, so that a store that starts refusing shows at once.
+         * Returns an app's checks per minute: allowed, refused by a rule, and refused because of the store's state. The
+         * total is that of the last minute, but the proportions are those of the newest checks, so that the web page
+         * shows at once when a store starts to refuse writes.
          */
         private long[] checksPerMinute(int knownSteps) {
             int from = 0;
@@ -101,7 +111,7 @@ final class RecentChecks {
         this.checks = counters.reader();
     }
 
-    /** Adds the checks that were counted since the previous call. */
+    /** Updates the web page's check statistics with the checks that the node has answered since the previous call. */
     void readCounters() {
         checks.accept(this::add);
     }
@@ -131,8 +141,8 @@ final class RecentChecks {
     }
 
     /**
-     * Records the checks that are currently waiting. The counters include such a check only when it is answered, which
-     * may be a minute later.
+     * Records how many checks of each app are currently blocked by their {@code wait} parameter. The check counters
+     * include such a check only when it is answered, which may be a minute later.
      */
     void recordWaiting(Map<StoreKey, List<Waiting.App>> waiting) {
         apps.values().forEach(stores -> stores.values().forEach(tally -> tally.waiting = 0));
@@ -164,12 +174,13 @@ final class RecentChecks {
         apps.values().removeIf(Map::isEmpty);
     }
 
-    /** Adds each app's checks per minute on each store to the snapshot. */
+    /** Adds each app's checks per minute on each store to the web page's live data. */
     void put(LiveSnapshot snapshot) {
         apps.forEach((app, stores) -> {
             Map<StoreKey, long[]> now = new TreeMap<>();
             stores.forEach((store, tally) -> now.put(store, tally.checksPerMinute(knownSteps)));
-            // Compare rates on a logarithmic scale, so that most changes below 10 % are not sent to clients.
+            // Detect changes of the check rates on a logarithmic scale, so that most changes below 10 % cause no update
+            // to be sent to browsers.
             List<?> look = now.entrySet().stream()
                     .map(each -> List.of(
                             each.getKey(),

@@ -31,12 +31,15 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Renders the current state of a store and its hosts as a JSON fragment of the {@link LiveSnapshot}. Pure. */
+/** Renders the current state of a store and its hosts as JSON for the web page. Stateless. */
 public final class StoreRenderer {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long OLD_INVENTORY_NANOS = Duration.ofMinutes(2).toNanos();
 
-    /** Each store is resent at least once in this many load-history steps, so that the client's chart stays current. */
+    /**
+     * Even an unchanged store is sent to the browser again after this many five-second intervals, so that the store's
+     * chart keeps moving.
+     */
     private static final int RESEND_STEPS = 6;
 
     private StoreRenderer() {}
@@ -58,7 +61,7 @@ public final class StoreRenderer {
             @Nullable String why) {}
 
     /**
-     * Adds a store's current state to the snapshot.
+     * Adds a store's current state to the web page's live data.
      *
      * @param shortName the store's name, without its type if that is unambiguous
      * @param waiting the apps that the store currently refuses, ordered by refused checks, most first
@@ -77,8 +80,8 @@ public final class StoreRenderer {
         Verdict.Measured verdict = report.lastKnown(now).verdict(now);
         Verdict.Dependency blocker = verdict.blocker();
         Finding decisive = VerdictText.telling(verdict);
-        // Look up the metric by name, because the decisive finding, such as a read-only primary, may not be in the
-        // list.
+        // Find the metric that decides the store's state by its name. The deciding result itself, such as "the primary
+        // is read-only", may not be in the list of per-metric results.
         int index = verdict.findings().stream().map(Finding::metric).toList().indexOf(decisive.metric());
         MetricSpec metric = state.spec().metrics().get(index);
         String name = state.spec().key().toString();
@@ -107,7 +110,8 @@ public final class StoreRenderer {
                 .map(host -> toHostRow(host, metric, dormant, report.failsSinceNanos(metric, host.host()), now))
                 .toList();
         Map<MetricSpec, List<HostRow>> others = new LinkedHashMap<>();
-        // Find the first metric that is read from the replicas, even if a metric of the primary comes before it.
+        // The web page lists the replicas with the store's first metric that is measured on replicas, even if a metric
+        // of the primary comes earlier in the configuration.
         MetricSpec first = state.spec().metrics().stream()
                 .filter(one -> one.ask().isOfHosts())
                 .findFirst()
@@ -127,8 +131,8 @@ public final class StoreRenderer {
             }
         }
 
-        // Resend the store when any of these values changes. Ages and small changes are ignored, and so is the worst
-        // host of a healthy store.
+        // The store is sent to the browser again whenever one of these values changes. To save traffic, the list omits
+        // the age of values, small changes of values, and the worst host of a healthy store.
         List<@Nullable Object> changeKey = new ArrayList<@Nullable Object>(Arrays.<@Nullable Object>asList(
                 shortName,
                 metric,
@@ -218,8 +222,8 @@ public final class StoreRenderer {
     }
 
     /**
-     * Quantizes a value for change detection, in steps of 5 % of the threshold, or about 5 % of the value above the
-     * threshold.
+     * Rounds a metric value coarsely, so that small fluctuations cause no update of the web page. The granularity is 5
+     * % of the threshold, or about 5 % of the value if the value exceeds the threshold.
      */
     private static @Nullable Long quantize(@Nullable Double value, double threshold) {
         if (value == null) {
@@ -256,8 +260,8 @@ public final class StoreRenderer {
     }
 
     /**
-     * Explains why none of a store's hosts counts towards its value. Returns null if a host counts or the cause is
-     * unknown.
+     * Explains why a store has no host to measure: host discovery has failed before finding any, or every host is
+     * skipped, ignored or the primary. Returns null in all other cases.
      */
     private static @Nullable String explainMissingHosts(InventoryState inventory, Reason reason) {
         if (inventory.isFailing()) {

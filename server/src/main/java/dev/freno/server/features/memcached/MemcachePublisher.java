@@ -83,13 +83,13 @@ final class MemcachePublisher implements Feature {
             isClosed = true;
             for (MemcacheWriter server : servers) {
                 server.worker().execute(server::deleteEntriesAndDisconnect);
-                // Does not wait, so that all servers run their queued deletes in parallel.
+                // Do not wait for this memcached server, so that the entries are deleted on all servers in parallel.
                 server.worker().close(Duration.ZERO);
             }
         }
     }
 
-    /** Waits up to {@link #CLOSE_LIMIT} until the published entries are deleted. Idempotent. */
+    /** Waits up to {@link #CLOSE_LIMIT} until this node's entries have been deleted from memcached. Idempotent. */
     @Override
     public void close() {
         stop();

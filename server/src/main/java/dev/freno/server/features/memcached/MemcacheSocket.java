@@ -19,8 +19,9 @@ class MemcacheSocket implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMillis(500);
 
     /**
-     * The socket's send buffer is larger than a full batch with the longest keys, and within Linux's default limit.
-     * Each batch is acknowledged before the next is sent, so a write never blocks, even if the server stops reading.
+     * Size of the send buffer of a memcached connection: larger than a full batch of commands with the longest keys,
+     * and within Linux's default limit. Each batch is acknowledged before the next is sent, so a write never blocks,
+     * even if memcached stops reading.
      */
     private static final int SEND_BUFFER_BYTES = 200_000;
 
@@ -58,7 +59,9 @@ class MemcacheSocket implements AutoCloseable {
             InetAddress address = addresses[Math.floorMod(attempt, addresses.length)];
             socket.setSendBufferSize(SEND_BUFFER_BYTES);
             socket.setTcpNoDelay(true);
-            socket.setSoLinger(true, 0); // discard unsent data on close, because it would deliver stale values later
+            // SO_LINGER 0 discards unsent data on close. Otherwise the kernel could deliver stale values to memcached
+            // later.
+            socket.setSoLinger(true, 0);
             socket.setSoTimeout((int) LIMIT.toMillis());
             socket.connect(new InetSocketAddress(address, server.port()), (int) LIMIT.toMillis());
             return new MemcacheSocket(socket);

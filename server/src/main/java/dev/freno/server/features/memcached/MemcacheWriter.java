@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 final class MemcacheWriter {
     /**
-     * Interval between writes. It is short because memcached expires entries on whole seconds of its own clock, so an
-     * entry can vanish right after it was written.
+     * Interval at which each store's value is written to memcached. It is short because memcached expires entries on
+     * whole seconds of its own clock, so an entry can vanish right after it was written.
      */
     static final Duration TICK = Duration.ofMillis(20);
 
@@ -54,8 +54,9 @@ final class MemcacheWriter {
     static final Duration IDLE = Duration.ofSeconds(1);
 
     /**
-     * How long an entry without a valid value keeps being deleted after the last write or a new connection. In this
-     * time, a stale write from another node or from a network buffer may still arrive.
+     * When a store has no valid value, freno keeps deleting its memcached entry for this long after the last write or
+     * reconnect. A single delete is not enough, because a delayed write from another node or from a network buffer
+     * could recreate the entry with a stale value.
      */
     static final Duration STALE_WRITE_WINDOW = Duration.ofSeconds(3);
 
@@ -97,7 +98,10 @@ final class MemcacheWriter {
         /** The value last written to memcached, or NaN if the entry was deleted or never written. */
         private double value = Double.NaN;
 
-        /** The value as text, cached because formatting it for every write would dominate the cost of publishing. */
+        /**
+         * The store's value formatted for memcached. Cached, because formatting the number for every write would
+         * dominate the cost of publishing.
+         */
         private String decimals = "";
 
         private long mayExistUntilNanos;
@@ -107,7 +111,10 @@ final class MemcacheWriter {
             this.store = store;
         }
 
-        /** Returns the set or delete command that this entry needs now, or null for none. */
+        /**
+         * Returns the memcached command (set or delete) that brings this store's entry up to date, or null if none is
+         * needed.
+         */
         private @Nullable WriteCommand pendingCommand(Moment now) {
             LiveStore live = stores.find(store);
             PublishableValue found = live == null ? null : PublishableValue.of(live, stores, checker, now);
@@ -121,8 +128,8 @@ final class MemcacheWriter {
                 mayExistUntilNanos = now.nanos() + STALE_WRITE_WINDOW.toNanos();
                 return new WriteCommand(key, now.epochMillisOf(found.atNanos()) + ":" + decimals);
             }
-            // A value that is about to become stale is neither rewritten nor deleted, because its entry expires in
-            // time.
+            // If the published value is unchanged but about to become stale, neither rewrite nor delete the memcached
+            // entry: the entry expires by itself before the value is stale.
             boolean isLeft = found != null && found.value() == value;
             return isLeft || !mayStillExist(now) ? null : delete();
         }
@@ -194,10 +201,11 @@ final class MemcacheWriter {
     }
 
     /**
-     * Tracks an entry for each store whose key maps to this server. A removed store's entry is tracked while memcached
-     * may still hold it.
+     * Updates the list of stores whose keys hash to this memcached server. A store that was removed from the
+     * configuration stays in the list while memcached may still hold its entry, so that the entry gets deleted.
      */
-    @SuppressWarnings("ReferenceEquality") // the list is replaced whenever the stores change
+    // Comparing the lists of stores by identity is enough, because every change of the stores creates a new list.
+    @SuppressWarnings("ReferenceEquality")
     private void trackStores(Moment now) {
         entries.values().removeIf(entry -> !entry.mayStillExist(now) && stores.find(entry.store) == null);
         List<LiveStore> all = stores.all();
@@ -278,7 +286,7 @@ final class MemcacheWriter {
         isConnected = true;
         outage.ends();
         LOG.info("memcached {}: connected, the values of {} stores go there", name, entries.size());
-        // Read the clock again, because connecting may have taken a long time.
+        // Read the clock again, because connecting to memcached may have taken a long time.
         long mayExistUntilNanos = moments.now().nanos() + STALE_WRITE_WINDOW.toNanos();
         entries.values().forEach(entry -> entry.mayExistUntilNanos = mayExistUntilNanos);
     }
@@ -295,9 +303,9 @@ final class MemcacheWriter {
     }
 
     /**
-     * Sends the pending commands, or deletes all entries, in batches. Each batch is built just before it is sent,
-     * because during the previous batch this node may have lost leadership, or a value may have come close to being
-     * stale.
+     * Writes the stores' current values to memcached, or deletes all entries, in batches. Each batch is built just
+     * before it is sent, because during the previous batch this node may have lost leadership, or a value may have come
+     * close to being stale.
      */
     private void execute(MemcacheSocket open, boolean deletesAll) throws IOException {
         List<StoreEntry> all = List.copyOf(entries.values());

@@ -29,9 +29,9 @@ record PublishableValue(double value, long atNanos, boolean isLate) {
     static final Duration LIFETIME = Duration.ofSeconds(1);
 
     /**
-     * Returns the value to publish for a store. Returns null if there is no fresh value, or if checks are refused for
-     * another reason than this value: another metric, a required store, a recovery period, or another leader in the
-     * share domain.
+     * Returns the value to publish in memcached for a store. Returns null if there is no fresh value, or if checks are
+     * refused for a reason that clients cannot see in this value: another metric, a store that this store depends on,
+     * the recovery period after an overload, or the report of another freno group in the share domain.
      */
     static @Nullable PublishableValue of(LiveStore store, Stores stores, Checker checker, Moment now) {
         StoreState state = store.state();
@@ -41,8 +41,8 @@ record PublishableValue(double value, long atNanos, boolean isLate) {
                 || !stores.required(store).values().stream().allMatch(other -> checker.isFine(other, now))) {
             return null;
         }
-        // Clients see only this one value, so the entry must expire before any other metric that can refuse writes
-        // becomes stale.
+        // Memcached clients see only the store's first metric. So the entry must also expire before any other metric
+        // that can refuse writes becomes stale.
         long until = Math.min(first.staleAfterNanos(), freshUntilNanos(state));
         for (LiveStore other : stores.required(store).values()) {
             until = Math.min(until, freshUntilNanos(other.state()));
@@ -52,10 +52,11 @@ record PublishableValue(double value, long atNanos, boolean isLate) {
     }
 
     /**
-     * Builds the check that must pass before a value is published. A value above the threshold is published too, so
-     * that clients wait. Clients may apply a higher threshold of their own, so everything else must still be healthy.
-     * In that case the check is a read check with an unlimited threshold, which does not object to required stores that
-     * are read-only or recovering.
+     * Builds the internal check that must pass before a store's value is published to memcached. A value above the
+     * threshold is published too, so that clients wait. But a client may apply a higher threshold of its own, so
+     * everything else must still be healthy. For such a value, the check is therefore a read check with an unlimited
+     * threshold. A read check also passes if a store that this store depends on is read-only or recovering from an
+     * overload.
      */
     private static CheckRequest buildCheck(StoreSpec store, double value) {
         boolean isHigh = value > store.metrics().getFirst().threshold();

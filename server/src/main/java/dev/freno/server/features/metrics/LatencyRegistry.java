@@ -37,7 +37,11 @@ final class LatencyRegistry implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
 
-    /** @param others collects freno's remaining metrics, which are included in each scrape */
+    /**
+     * Creates the Micrometer registry, and registers the JVM and system metrics.
+     *
+     * @param others collects freno's remaining metrics, which are included in each scrape
+     */
     LatencyRegistry(MetricCatalog catalog, MultiCollector others) {
         this.catalog = catalog;
         registerJvm();
@@ -60,8 +64,8 @@ final class LatencyRegistry implements AutoCloseable {
     }
 
     private void registerJvm() {
-        // "promtool check metrics" rejects these two Micrometer names, so the same values are registered under
-        // conventional names.
+        // Prometheus's linter (promtool check metrics) rejects Micrometer's names process.cpu.time and
+        // system.cpu.count, so the same values are registered under conventional names.
         Set<String> misnamed = Set.of("process.cpu.time", "system.cpu.count");
         registry.config().meterFilter(MeterFilter.deny(id -> misnamed.contains(id.getName())));
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);

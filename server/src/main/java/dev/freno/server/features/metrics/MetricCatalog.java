@@ -91,7 +91,11 @@ final class MetricCatalog {
     private final List<Metric> metrics;
     private final Map<String, Metric> byName;
 
-    /** @param ofFeatures the catalog lines that the features contribute */
+    /**
+     * Builds the catalog of exported metrics from the definitions of the server's core and of its features.
+     *
+     * @param ofFeatures the catalog lines that the features contribute
+     */
     MetricCatalog(List<String> ofFeatures) {
         metrics = Stream.concat(Stream.of(OF_THE_CORE), ofFeatures.stream())
                 .flatMap(String::lines)

@@ -75,8 +75,8 @@ final class MetricSamples implements MetricWriter {
     }
 
     /**
-     * Returns the values under their {@code /debug/vars} keys. If a key omits a label, counters are summed over that
-     * label, and gauges take the first value.
+     * Returns the metric values under their {@code /debug/vars} keys. Several Prometheus series can map to one key, if
+     * the key omits one of their labels. Counters are then summed, and gauges take the first value.
      */
     public SortedMap<String, Number> debugVars() {
         SortedMap<String, Number> vars = new TreeMap<>();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 final class ProbeLatency {
-    /** The interval at which {@link #tick} must be called. */
+    /** Interval at which the moving averages of the probe rate must be updated by calling {@link #tick}. */
     static final Duration TICK = Duration.ofSeconds(5);
 
     private static final double[] PERCENTILES = {0.5, 0.75, 0.95, 0.99, 0.999};

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the current metrics of the stores, their host discovery and their hosts. Pure. */
+/** Collects the current Prometheus metrics of the stores, their host discovery and their hosts. Stateless. */
 final class StoreSamples {
     /**
-     * Maximum number of per-host series. Stores are processed in name order, so the last stores lose their series
-     * first.
+     * Maximum number of per-host series in {@code /metrics}. Stores are exported in name order, so beyond this limit
+     * the hosts of the alphabetically last stores are omitted.
      */
     static final int MAX_HOSTS = 10_000;
 
@@ -62,8 +62,8 @@ final class StoreSamples {
             metrics.add("freno_store_threshold", finding.threshold(), name, finding.metric());
             metrics.add("freno_store_load", isFresh ? finding.shownLoad() : Double.NaN, name, finding.metric());
         }
-        // A check on a dormant store waits for fresh values, so the store's stale values do not mean that it refuses
-        // writes.
+        // Omit freno_store_refuses for a dormant store, which is rarely probed because no client checks it. Its stale
+        // values do not mean that it refuses writes: the next check would wait for a fresh probe.
         if (!store.isDormant()) {
             metrics.add(
                     "freno_store_refuses",
@@ -83,7 +83,7 @@ final class StoreSamples {
         metrics.add("freno_inventory_failing", inventory.isFailing() ? 1 : 0, store);
     }
 
-    /** Writes the values of a store's hosts, and returns how many more per-host series are allowed. */
+    /** Exports the metric values of a store's hosts, and returns how many more per-host series fit within the limit. */
     private static int addHosts(MetricWriter metrics, StoreReport store, Moment now, int room) {
         int left = room;
         List<MetricSpec> specs = store.state().spec().metrics();

@@ -12,19 +12,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parsed {@code /metrics-health} response of another domain's leader: how long ago each store was last healthy.
- * Malformed entries are skipped.
+ * The parsed {@code /metrics-health} response of another freno group's leader, which lists how long ago that leader
+ * last found each store healthy. Malformed entries are skipped.
  *
  * @param seconds whole seconds since each store was last healthy, 0 to {@link #MAX_SECONDS}
  */
 public record PeerHealth(Map<StoreKey, Long> seconds) {
-    /** Size limit for a peer's {@code /metrics-health} response. One store takes about 110 bytes. */
+    /** Size limit for the {@code /metrics-health} response of another freno group. One store takes about 110 bytes. */
     public static final int MAX_BODY_BYTES = 2 << 20;
 
-    /** Maximum number of stores in a peer's health report. */
+    /** Maximum number of stores accepted in the {@code /metrics-health} response of another freno group. */
     public static final int MAX_STORES = 10_000;
 
-    /** Reported times are capped at one century. */
+    /** Upper limit, one century, for the "seconds since last healthy" that another freno group reports for a store. */
     public static final long MAX_SECONDS = 100L * 365 * 24 * 60 * 60;
 
     private static final String SECONDS = "SecondsSinceLastHealthy";
@@ -34,7 +34,7 @@ public record PeerHealth(Map<StoreKey, Long> seconds) {
     }
 
     /**
-     * Parses a peer's {@code /metrics-health} response.
+     * Parses the {@code /metrics-health} response of another freno group's leader.
      *
      * @throws FetchException if the body is not one JSON object, or has more than {@link #MAX_STORES} entries
      */

@@ -11,8 +11,8 @@ import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.net.HttpFetcher;
 
 /**
- * The feature that refuses writes to a store while another leader in the same share domain reports the store as
- * unhealthy.
+ * The feature that refuses writes to a store while another freno group with the same {@code ShareDomain} setting, such
+ * as the group in another data center, reports the store as unhealthy.
  */
 public final class ShareDomainType implements FeatureType {
     @Override
@@ -23,14 +23,14 @@ public final class ShareDomainType implements FeatureType {
         return shares ? new ShareDomain(node) : new Feature() {};
     }
 
-    /** Polls the other leaders of the share domain until the node stops. */
+    /** Polls the leaders of the other freno groups with the same {@code ShareDomain} setting, until the node stops. */
     private static final class ShareDomain implements Feature {
         private final HttpFetcher fetcher;
         private final SharePoller poller;
 
         ShareDomain(Node node) {
             NodeParts parts = node.parts();
-            // Connect to the other leaders with TLS if this node itself serves TLS.
+            // Connect to the leaders of the other freno groups with TLS if this node itself serves TLS.
             WebTls tls = parts.config().web().tls();
             fetcher = new HttpFetcher(node.vertx(), NodeTls.unverified(tls));
             SharedHealth health = new SharedHealth(store -> parts.stores().find(store) != null);

@@ -31,19 +31,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls {@code GET /metrics-health} on the leaders of the other domains in the share domain, in parallel, once every
- * {@link #INTERVAL} while this node is the leader. A peer that responds with garbage, or not at all, only loses its
- * influence on checks.
+ * Polls {@code GET /metrics-health} on the leaders of the other freno groups with the same {@code ShareDomain} setting
+ * (the peers), to find out which stores they consider unhealthy. All peers are polled in parallel, once a second, while
+ * this node is the leader. A peer that responds with garbage, or not at all, does not cause checks to be refused.
  *
  * <p>A dedicated thread sends the requests and waits for the responses. {@link #close} may be called on any thread.
  */
 final class SharePoller implements AutoCloseable {
     public static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** Timeout for a peer's response. It is shorter than the polling interval, so that rounds do not pile up. */
+    /**
+     * Timeout for the health report of another freno group's leader. It is shorter than the polling interval, so that
+     * requests do not pile up.
+     */
     public static final Duration DEADLINE = Duration.ofMillis(900);
 
-    /** Maximum number of peers that are polled, taken in the order of their addresses. */
+    /** Maximum number of other freno groups whose leaders are polled, taken in the order of their addresses. */
     public static final int MAX_PEERS = 32;
 
     static final int MAX_LINES = 20;
@@ -66,8 +69,8 @@ final class SharePoller implements AutoCloseable {
     private final Moments moments;
     private final Worker thread;
     /**
-     * Limits log messages about state changes to {@link #MAX_LINES} per {@link #WINDOW}; further changes are only
-     * counted.
+     * Rate limit for log messages about other freno groups failing or reporting unhealthy stores. Messages beyond the
+     * limit are only counted.
      */
     private final LineBudget budget = new LineBudget(MAX_LINES, WINDOW);
 
@@ -76,10 +79,13 @@ final class SharePoller implements AutoCloseable {
     private Set<StoreKey> unhealthy = Set.of();
     private volatile boolean isClosed;
 
-    /** Fetches the health report of another domain's leader. */
+    /** Fetches {@code /metrics-health} from the leader of another freno group. */
     @FunctionalInterface
     interface ReportFetcher {
-        /** Starts the request without blocking. The result completes on any thread within {@link #DEADLINE}. */
+        /**
+         * Starts the HTTP request for another leader's health report, without blocking. The result completes on any
+         * thread within {@link #DEADLINE}.
+         */
         CompletionStage<Page> fetchReport(InstanceKey peer, boolean tls);
     }
 
@@ -109,7 +115,7 @@ final class SharePoller implements AutoCloseable {
     }
 
     /**
-     * Starts polling the other leaders of the share domain.
+     * Starts polling the leaders of the other freno groups that have the same {@code ShareDomain} setting.
      *
      * @param group reports whether this node is the leader, and the leaders of the other domains; must not block
      * @param tls whether this node serves HTTPS, in which case peers are tried with HTTPS first
@@ -135,8 +141,8 @@ final class SharePoller implements AutoCloseable {
     }
 
     /**
-     * Returns headers that sign a request with the group secret, so that a peer that requires a login accepts the
-     * request.
+     * Returns HTTP headers that sign a request with {@code GroupSecret}, so that another freno group's leader accepts
+     * the request even if it requires a login.
      */
     private static Map<String, String> signRequest(NodeProofs proofs, String self, InstanceKey peer, Moment now) {
         String caller = AccessLevel.ASK.name();
@@ -147,7 +153,10 @@ final class SharePoller implements AutoCloseable {
                 NodeProofs.HEADER, proofs.ofRequest(request, now.epochMillis()));
     }
 
-    /** Runs one polling round: if this node is the leader, fetches and records the health reports of all peers. */
+    /**
+     * Runs one polling round: if this node is the leader, fetches and records which stores the leaders of the other
+     * freno groups find unhealthy.
+     */
     void pollPeers() {
         int unlogged = budget.tick(moments.now().nanos());
         if (unlogged > 0) {
@@ -203,8 +212,8 @@ final class SharePoller implements AutoCloseable {
     }
 
     /**
-     * Requests a peer's report. The address comes from the backend's table and may be malformed, which counts as a
-     * failed request.
+     * Requests the health report of another freno group's leader. That leader's address is read from a table of the
+     * MySQL backend and may be malformed, which counts as a failed request.
      */
     private CompletableFuture<Page> fetchReport(Peer peer) {
         try {
@@ -216,7 +225,7 @@ final class SharePoller implements AutoCloseable {
         }
     }
 
-    /** Waits for a peer's response, and records its health report or logs the failure. */
+    /** Waits for the response of another freno group's leader, and records its health report or logs the failure. */
     private void awaitReport(Peer peer, CompletableFuture<Page> pending) {
         try {
             health.accept(
@@ -246,8 +255,8 @@ final class SharePoller implements AutoCloseable {
     }
 
     /**
-     * Handles a failed poll. Domains may enable TLS at different times, so a peer that keeps failing is tried with HTTP
-     * and HTTPS in turn.
+     * Handles a failed request to another freno group's leader. Groups may enable TLS at different times, so a leader
+     * that keeps failing is tried with HTTP and HTTPS in turn.
      */
     private void handleFailure(Peer peer, String why) {
         if (!peer.outage.begins()) {

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The health of this node's stores as reported by the other leaders of the share domain. A store is unhealthy while any
- * peer's latest report shows that the store has not been healthy for {@link #UNHEALTHY_SECONDS} or more.
+ * The health of this node's stores as reported by the leaders of other freno groups with the same {@code ShareDomain}
+ * setting (the peers). A store is unhealthy while any peer's latest report shows that the store has not been healthy
+ * for {@link #UNHEALTHY_SECONDS} or more.
  *
  * <p>A report stays valid for {@link #REPORT_LIFETIME} or until the peer's next report, and its times are not
  * extrapolated. So an unreachable peer keeps a store unhealthy for at most {@link #REPORT_LIFETIME}, and never makes a
@@ -19,10 +20,13 @@ import java.util.function.Predicate;
  * lookup. It tests expiry against the given time, so reports expire even if the updating thread stalls.
  */
 final class SharedHealth implements Stores.SharedHealth {
-    /** How long a peer's health report stays valid. */
+    /** How long a health report from another freno group's leader stays valid. */
     static final Duration REPORT_LIFETIME = Duration.ofSeconds(5);
 
-    /** A store counts as unhealthy if a peer reports at least this many seconds since the store was last healthy. */
+    /**
+     * A store counts as unhealthy if another freno group reports that the store was last healthy at least this many
+     * seconds ago.
+     */
     static final long UNHEALTHY_SECONDS = 1;
 
     private final Predicate<StoreKey> stores;
@@ -30,7 +34,7 @@ final class SharedHealth implements Stores.SharedHealth {
     private volatile Map<StoreKey, UnhealthyReport> objections = Map.of();
 
     /**
-     * A peer's report that a store is unhealthy.
+     * A report by the leader of another freno group that a store is unhealthy.
      *
      * @param peer the peer that reported the longest unhealthy time
      * @param seconds the unhealthy time that the peer reported
@@ -45,7 +49,10 @@ final class SharedHealth implements Stores.SharedHealth {
 
     private record PeerReport(Map<StoreKey, UnhealthyReport> objections, long untilNanos) {}
 
-    /** Starts without any peer reports. Reports about stores that fail the predicate are ignored. */
+    /**
+     * Creates an empty record of the other freno groups' health reports. The predicate selects the stores that this
+     * node serves; reports about other stores are ignored.
+     */
     SharedHealth(Predicate<StoreKey> stores) {
         this.stores = stores;
     }
@@ -57,12 +64,15 @@ final class SharedHealth implements Stores.SharedHealth {
         return objection == null || nowNanos >= objection.untilNanos;
     }
 
-    /** Returns the stores that are unhealthy as of the latest {@link #accept} or {@link #dropExpiredReports}. */
+    /**
+     * Returns the stores that other freno groups report as unhealthy. An expired report is included until the next call
+     * of {@link #accept} or {@link #dropExpiredReports}.
+     */
     Map<StoreKey, UnhealthyReport> unhealthy() {
         return objections;
     }
 
-    /** Records a peer's health report, replacing the peer's previous report. */
+    /** Records the health report of another freno group's leader, replacing that leader's previous report. */
     void accept(String peer, PeerHealth peerHealth, long nowNanos) {
         long until = nowNanos + REPORT_LIFETIME.toNanos();
         Map<StoreKey, UnhealthyReport> against = new HashMap<>();
@@ -75,7 +85,7 @@ final class SharedHealth implements Stores.SharedHealth {
         dropExpiredReports(nowNanos);
     }
 
-    /** Drops expired peer reports, and recomputes the set of unhealthy stores. */
+    /** Drops the expired health reports of other freno groups, and recomputes the set of unhealthy stores. */
     void dropExpiredReports(long nowNanos) {
         reports.values().removeIf(report -> nowNanos >= report.untilNanos);
         Map<StoreKey, UnhealthyReport> all = new HashMap<>();

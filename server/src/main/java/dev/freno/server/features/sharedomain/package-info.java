@@ -1,6 +1,6 @@
 /**
- * Lets the leaders of several freno groups in one share domain take each other's view into account: a store that one
- * leader finds unhealthy refuses writes in all groups.
+ * Lets several freno groups with the same {@code ShareDomain} setting share their measurements: a store that one
+ * group's leader finds unhealthy refuses writes in all groups.
  *
  * <p>For example, two data centers each run a freno group that probes the local replicas of {@code main1}. When a
  * replica in the second data center lags, that leader's {@code /metrics-health} shows three seconds since {@code main1}

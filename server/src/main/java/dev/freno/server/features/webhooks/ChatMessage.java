@@ -9,16 +9,18 @@ import java.util.regex.Pattern;
 
 /**
  * Formats the JSON body of a webhook message: {@code text} for display in a chat, and {@code events} in the format of
- * {@code /events}. Pure.
+ * {@code /events}. Stateless.
  */
 final class ChatMessage {
-    /** Maximum number of events described in a message's text; further events are only counted. */
+    /** Maximum number of events described in the text of one chat message; further events are only counted. */
     static final int MAX_SENTENCES = 20;
 
-    /** Maximum length of the event sentences in a message, because Discord rejects messages over 2,000 characters. */
+    /** Maximum length of the event descriptions in a chat message. Discord rejects messages over 2,000 characters. */
     static final int MAX_TEXT = 1_900;
 
-    /** Length at which one event's sentence is truncated, so that at least one sentence always fits into a message. */
+    /**
+     * Length at which the description of one event is truncated, so that at least one event fits into a chat message.
+     */
     private static final int MAX_SENTENCE = 1_200;
 
     /** A zero-width space, which invisibly breaks up mentions and URLs so that chats do not interpret them. */
@@ -28,7 +30,11 @@ final class ChatMessage {
 
     private ChatMessage() {}
 
-    /** @param leftOut number of events that were dropped before the ones in this message */
+    /**
+     * Builds the JSON body of one webhook message from the queued events.
+     *
+     * @param leftOut number of events that were dropped before the ones in this message
+     */
     static String of(List<QueuedEvent> lines, long leftOut) {
         List<String> sentences = new ArrayList<>();
         int length = 0;

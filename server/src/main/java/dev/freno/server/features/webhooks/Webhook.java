@@ -28,8 +28,9 @@ final class Webhook implements AutoCloseable {
     static final int MAX_EVENTS = 10_000;
 
     /**
-     * After a reload, a changed store's host discovery can report a failure before the reload event arrives. A failure
-     * this recent is therefore kept.
+     * A configuration reload clears the host discovery failures of changed stores, except for failures more recent than
+     * this. The reloaded store can report its failure just before the reload event arrives, and that failure must not
+     * be lost.
      */
     private static final Duration RELOAD_GRACE = Duration.ofSeconds(1);
 
@@ -37,14 +38,20 @@ final class Webhook implements AutoCloseable {
     private final Worker worker;
     private final WebhookOutbox outbox;
 
-    /** The ongoing problems, keyed by the failing store, host, host discovery or group member. */
+    /**
+     * The failures that have begun and not yet ended, keyed by what is failing: a store, a host, a store's host
+     * discovery or a freno node. The webhook is notified once a failure has lasted for {@code AfterSeconds}.
+     */
     private final Map<Object, Problem> problems = new LinkedHashMap<>();
 
     private volatile WebhookSettings settings;
     private @Nullable Moment withoutLeaderSince;
     private boolean isLackOfLeaderReported;
 
-    /** An ongoing failure, and whether it has lasted long enough to have been reported by this node or the leader. */
+    /**
+     * A failure that has begun and not yet ended, such as an unreachable replica. {@code isDue} is set once it has
+     * lasted for {@code AfterSeconds}, when the leader notifies the webhook.
+     */
     private static final class Problem {
         private final Event event;
         private final Entry entry;
@@ -99,13 +106,15 @@ final class Webhook implements AutoCloseable {
                 problems.values()
                         .removeIf(problem -> problem.event instanceof Event.SilentWriter writer
                                 && writer.store().equals(details.store()));
-                // Report the end of a long refusal even without a record of its start, which a previous leader may have
-                // reported.
+                // The store allows writes again. If it refused them for AfterSeconds or longer, notify the webhook even
+                // if this node did not see the refusal begin, because a previous leader may have reported the
+                // beginning.
                 endProblem(details.store(), event, entry, details.refusedFor().compareTo(settings.after()) >= 0);
             }
             case Event.SilentWriter details -> {
-                // An account that writes without checking is reported once, together with the store's refusal or after
-                // it.
+                // A database account that writes heavily without sending checks is reported once. Its delay
+                // (AfterSeconds) counts from when the store began to refuse writes, so it is reported together with
+                // that refusal or later.
                 Problem refusal = problems.get(details.store());
                 Moment since = refusal == null ? at : refusal.since;
                 problems.putIfAbsent(
@@ -129,8 +138,9 @@ final class Webhook implements AutoCloseable {
                 reportEvent(event, entry);
             }
             case Event.ConfigurationReloaded details -> {
-                // Keep the problems of a changed store and its hosts, which continue without a new event. Only host
-                // discovery publishes its failure again.
+                // After a configuration reload, forget the failures of removed stores. Keep the failures of a changed
+                // store and its hosts, because no new event is published if they continue. The exception is host
+                // discovery, which publishes its failure again after a reload.
                 problems.values()
                         .removeIf(problem -> concernsAnyOf(details.removed(), problem)
                                 || (problem.event instanceof Event.HostSourceFails
@@ -138,13 +148,15 @@ final class Webhook implements AutoCloseable {
                                         && at.nanos() - problem.lastSeen.nanos() >= RELOAD_GRACE.toNanos()));
                 reportEvent(event, entry);
             }
-            // Only the leader monitors stores and group members, and a new leader publishes their failures again. Hosts
-            // and host discovery are monitored on every node, so their problems are kept.
+            // When leadership changes, forget the failures of stores and freno nodes: only the leader monitors them,
+            // and the new leader publishes them again. Failures of hosts and host discovery are kept, because every
+            // node monitors those.
             case Event.LeadershipChanged _ ->
                 problems.values()
                         .removeIf(problem ->
                                 problem.event instanceof Event.StoreEvent || problem.event instanceof Event.GroupEvent);
-            // A store that becomes dormant or wakes up is not worth a notification.
+            // Do not notify the webhook when freno merely slows down or resumes the probing of a store that no client
+            // checks.
             case Event.StoreDormant _, Event.StoreAwake _ -> {}
             default -> reportEvent(event, entry);
         }
@@ -161,7 +173,12 @@ final class Webhook implements AutoCloseable {
         }
     }
 
-    /** @param wasLong whether the event itself shows that the problem lasted long enough to be reported */
+    /**
+     * Stops tracking a failure that has ended, and notifies the webhook of the recovery if the failure lasted for
+     * {@code AfterSeconds}.
+     *
+     * @param wasLong whether the event itself shows that the problem lasted long enough to be reported
+     */
     private void endProblem(Object problemKey, Event event, Entry entry, boolean wasLong) {
         Problem problem = problems.remove(problemKey);
         if (wasLong || (problem != null && problem.isDue)) {
@@ -170,8 +187,8 @@ final class Webhook implements AutoCloseable {
     }
 
     /**
-     * Reports the problems that have now lasted for {@code AfterSeconds}. While the group has no leader, the reports
-     * are postponed.
+     * Notifies the webhook of the failures that have now lasted for {@code AfterSeconds}. While the freno group has no
+     * leader, the notifications are postponed.
      */
     private void reportDueProblems() {
         Moment now = context.moments().now();
@@ -194,8 +211,8 @@ final class Webhook implements AutoCloseable {
     }
 
     /**
-     * Handles problems that can end without an event: a dormant store may have recovered, and a host or metric may have
-     * been removed.
+     * Prevents notifications about failures that may have ended without a recovery event: a failing host or metric may
+     * have been removed, and a store that is rarely probed because no client checks it may have recovered unnoticed.
      */
     private void reconcileWithStores(Moment now) {
         Map<StoreKey, StoreReport> reports = new HashMap<>();
@@ -203,14 +220,17 @@ final class Webhook implements AutoCloseable {
             StoreKey store = problem.event.store();
             StoreReport report = store == null ? null : reports.computeIfAbsent(store, context.reports());
             if (report == null) {
-                return; // the problem concerns the group, or a store that is not served yet
+                // There is no store state to compare with: the failure concerns a freno node, or a store that is not
+                // served yet.
+                return;
             }
             boolean isGone = problem.event instanceof Event.HostFails details && !isStillFailing(details, report);
             if (isGone || (problem.event instanceof Event.StoreEvent && report.dormant())) {
                 problem.since = now;
             }
             if (isGone) {
-                // Remove the problem later, because the host's recovery event may still be in the queue.
+                // Forget the host's failure only after the queued events have been handled. If the host's recovery
+                // event is among them, the webhook must still be notified of the recovery.
                 worker.execute(() -> problems.remove(problemKey, problem));
             }
         });
@@ -223,8 +243,8 @@ final class Webhook implements AutoCloseable {
     }
 
     /**
-     * Reports that this node sees no leader, or sees one again. Every node reports this itself, because it cannot find
-     * out whether the other nodes have a leader.
+     * Notifies the webhook when this node has been without a leader for too long, and when it has a leader again. Each
+     * node sends this notification itself, because it cannot find out whether the other nodes have a leader.
      */
     private void reportLeaderLoss(LeaderLocation leader, Moment now) {
         if (leader != LeaderLocation.NOBODY) {
@@ -238,7 +258,8 @@ final class Webhook implements AutoCloseable {
         Moment since = withoutLeaderSince == null ? now : withoutLeaderSince;
         withoutLeaderSince = since;
         Duration lasted = Duration.ofNanos(now.nanos() - since.nanos());
-        // Wait a few seconds even if AfterSeconds is 0, because a normal election takes a second or two.
+        // Wait a few seconds before reporting a missing leader even if AfterSeconds is 0, because a normal leader
+        // election takes a second or two.
         boolean isLong = lasted.compareTo(settings.after()) >= 0
                 && lasted.compareTo(context.timing().collect()) >= 0;
         if (isLong && !isLackOfLeaderReported && isSubscribedTo(Topic.GROUP)) {
@@ -252,8 +273,8 @@ final class Webhook implements AutoCloseable {
     }
 
     /**
-     * Queues a message about the group that has no node event behind it. Its id ends in 0, because real events are
-     * numbered from 1.
+     * Queues a webhook message about losing or regaining the leader. No event exists for this message, so it gets an
+     * artificial event id that ends in 0, whereas real events are numbered from 1.
      */
     private void queueGroupMessage(String text, Moment at) {
         String id = Long.toString(at.epochMillis(), Character.MAX_RADIX) + "-0";
@@ -269,8 +290,8 @@ final class Webhook implements AutoCloseable {
     }
 
     /**
-     * Returns sentences with the author and reason of a rule command, because chats show only the text and not the
-     * event's fields.
+     * Returns the text "By alice. Reason: ..." for an operator's command, or an empty string for other events. The text
+     * is appended to the webhook message, because chats do not display the event's JSON fields.
      */
     private static String describeOrigin(Event event) {
         if (!(event instanceof Event.RuleCommanded commanded)) {
@@ -284,7 +305,8 @@ final class Webhook implements AutoCloseable {
     }
 
     /**
-     * Returns whether only this node publishes the event, as for its own logins, configuration and received commands.
+     * Returns whether an event occurs on this node only, such as a refused login, a configuration reload or a received
+     * command. Even a follower sends such events to the webhook, because the leader does not see them.
      */
     private static boolean isLocalEvent(Event event) {
         return event instanceof Event.AccessEvent

@@ -22,7 +22,9 @@ import org.slf4j.LoggerFactory;
  * retried until the receiver accepts it. Confined to the webhook's worker thread, except for {@link #close}.
  */
 final class WebhookOutbox implements AutoCloseable {
-    /** Maximum number of queued events. Beyond that, the oldest events are dropped and only counted. */
+    /**
+     * Maximum number of events that wait for delivery to a webhook. Beyond that, the oldest are dropped and counted.
+     */
     static final int MAX_EVENTS = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(WebhookOutbox.class);
@@ -33,7 +35,10 @@ final class WebhookOutbox implements AutoCloseable {
     private final Deque<QueuedEvent> waiting = new ArrayDeque<>();
     private WebhookSettings settings;
     private long leftOut;
-    /** Current limit on events per message, halved after the receiver rejects a message's content. */
+    /**
+     * Current limit on events per webhook message. It is lowered to half the message's events when the receiver rejects
+     * a message with HTTP 400 or 413.
+     */
     private int batchLimit = MAX_EVENTS;
 
     private boolean isSendingLater;
@@ -46,7 +51,11 @@ final class WebhookOutbox implements AutoCloseable {
     private Duration retry;
     private volatile boolean isClosed;
 
-    /** @param text the event's sentence, followed by additions such as the problem's duration */
+    /**
+     * An event that waits for delivery to a webhook.
+     *
+     * @param text the event's sentence, followed by additions such as the problem's duration
+     */
     record QueuedEvent(Entry entry, String text) {}
 
     /** The cause of a failed delivery, and whether the receiver rejected the message's content (HTTP 400 or 413). */
@@ -74,7 +83,11 @@ final class WebhookOutbox implements AutoCloseable {
         }
     }
 
-    /** @param more text to append to the event's sentence */
+    /**
+     * Queues an event for the next webhook message, and drops the oldest event if the queue is full.
+     *
+     * @param more text to append to the event's sentence
+     */
     void add(Entry entry, String more) {
         waiting.addLast(new QueuedEvent(entry, entry.text() + more));
         if (waiting.size() > MAX_EVENTS) {
@@ -102,7 +115,9 @@ final class WebhookOutbox implements AutoCloseable {
     private void send() {
         isSendingLater = false;
         List<QueuedEvent> sent = waiting.stream().limit(batchLimit).toList();
-        if (sent.isEmpty()) { // the last queued event was rejected and dropped
+        if (sent.isEmpty()) {
+            // Nothing is left to send, because the webhook's receiver rejected the last queued event, which was then
+            // dropped.
             return;
         }
         DeliveryFailure failure = post(sent);
@@ -133,8 +148,8 @@ final class WebhookOutbox implements AutoCloseable {
                     MAX_EVENTS);
         }
         if (failure.isOfContent()) {
-            // Retrying the same content would fail forever and block later events, so halve the batch, or drop a single
-            // event.
+            // The webhook's receiver rejected the message's content. Retrying the same message would fail forever and
+            // block later events, so retry with half as many events, or drop the event if there was only one.
             batchLimit = Math.max(1, sent.size() / 2);
             if (sent.size() == 1) {
                 waiting.removeFirst();
@@ -166,7 +181,9 @@ final class WebhookOutbox implements AutoCloseable {
         }
     }
 
-    /** Stops retrying and logging failed deliveries. */
+    /**
+     * Stops the retries and the logging of failed webhook deliveries, when the webhook is removed or the node stops.
+     */
     @Override
     public void close() {
         isClosed = true;

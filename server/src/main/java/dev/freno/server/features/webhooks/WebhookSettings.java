@@ -49,7 +49,8 @@ record WebhookSettings(String name, Secret url, Map<String, Secret> headers, Set
 
     private static WebhookSettings read(String name, Section given) {
         Secret url = given.secret(URL);
-        if (!isUrl(url.reveal())) { // the error omits the URL, which may be a secret
+        if (!isUrl(url.reveal())) {
+            // The error message omits the webhook's URL, because the URL may contain a secret token.
             given.problem(URL, url.reveal().isEmpty() ? "required" : "is not a URL of http or https");
         }
         Map<String, Secret> headers = new LinkedHashMap<>();

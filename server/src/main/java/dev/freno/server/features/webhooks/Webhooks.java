@@ -73,7 +73,7 @@ final class Webhooks implements Feature {
                 Duration.ofMinutes(5));
     }
 
-    /** Creates the feature, which sends no messages before {@link #start}. */
+    /** Creates the webhook feature, which sends no messages before {@link #start}. */
     Webhooks(SharedContext context, List<WebhookSettings> initialSettings) {
         this.context = context;
         this.initialSettings = initialSettings;
@@ -85,8 +85,8 @@ final class Webhooks implements Feature {
     }
 
     /**
-     * Adds, updates and removes webhooks to match the configuration. An updated webhook keeps its tracked problems and
-     * unsent events.
+     * Adds, updates and removes webhooks to match the configuration. An updated webhook keeps its unsent events and its
+     * record of ongoing failures.
      */
     synchronized void apply(List<WebhookSettings> latest) {
         Map<String, Webhook> before = byName;

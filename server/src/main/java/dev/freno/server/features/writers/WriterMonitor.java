@@ -36,9 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls each store's primary for the amount written by each account, while this node is the leader and the store is not
- * dormant. The queries use separate connections, so that they cannot delay or break the probes that decide checks. A
- * primary is polled every few seconds, less often if the query is slow, and rarely if the query fails.
+ * Polls each store's primary for how much each database account has written, while this node is the leader. Dormant
+ * stores, which no client checks, are skipped. The queries use separate connections, so that they cannot delay or break
+ * the probes that decide checks. A primary is polled every few seconds, less often if the query is slow, and rarely if
+ * the query fails.
  *
  * <p>Thread-safe.
  */
@@ -48,26 +49,27 @@ final class WriterMonitor implements Feature {
     private static final long USUAL_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**
-     * Polling interval after a failure or without per-account statistics. An operator may enable the statistics or
-     * grant the missing privilege later.
+     * Interval for polling a primary whose per-account write statistics are unavailable or whose last query failed.
+     * Polling continues because an operator may later enable the statistics or grant the missing privilege.
      */
     private static final long RARE_NANOS = Duration.ofMinutes(5).toNanos();
 
     /**
-     * The pause after a statistics query is this many times the query's duration, which limits the load on the primary.
+     * The interval between two queries for per-account write statistics is at least this many times the query's
+     * duration, which limits the load on the primary.
      */
     private static final int PAUSE_FACTOR = 100;
 
     /**
-     * Maximum number of connections for statistics queries. With more stores than this, only stores that refuse writes
-     * are polled.
+     * Maximum number of database connections used to read per-account write statistics. With more stores than this,
+     * only the primaries of stores that currently refuse writes are polled.
      */
     static final int MAX_CONNECTIONS = 100;
 
-    /** Minimum time between two events about the same account writing without checks. */
+    /** Minimum time between two warning events about the same database account that writes without sending checks. */
     private static final long REPORT_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
 
-    /** How far back the record of the apps' checks reaches. */
+    /** How long freno remembers each app's last check, and so the longest time without checks that can be reported. */
     private static final Duration LONGEST_KNOWN = Duration.ofHours(24);
 
     private static final int MAX_REASONS = 100;
@@ -91,8 +93,8 @@ final class WriterMonitor implements Feature {
     private volatile @Nullable Moment leadsSince;
 
     /**
-     * The polling state of one store. Non-volatile fields are guarded by this object's monitor, which is also held
-     * during queries.
+     * The connection and counters with which one store's primary is polled for per-account write statistics.
+     * Non-volatile fields are guarded by this object's monitor, which is also held during queries.
      */
     private static final class MonitoredStore {
         private final RunningStore store;
@@ -108,7 +110,10 @@ final class WriterMonitor implements Feature {
 
         private @Nullable InstanceKey server;
         private volatile @Nullable ServerSession session;
-        /** The previous session if it failed, because the server may still be running that session's query. */
+        /**
+         * The previous database session, if it failed. It is kept for the next connection attempt, because the server
+         * may still be running the failed session's query.
+         */
         private @Nullable ServerSession broken;
 
         private MonitoredStore(RunningStore store) {
@@ -126,7 +131,11 @@ final class WriterMonitor implements Feature {
         }
     }
 
-    /** @param lastSeconds supplies the time of each app's last check on this node; see {@link CheckingApps} */
+    /**
+     * Creates the monitor of per-account writes, which polls no primary before {@link #start}.
+     *
+     * @param lastSeconds supplies the time of each app's last check on this node; see {@link CheckingApps}
+     */
     WriterMonitor(
             Supplier<List<RunningStore>> stores,
             BooleanSupplier leads,
@@ -186,7 +195,8 @@ final class WriterMonitor implements Feature {
     }
 
     /**
-     * Polls a store's primary on a new virtual thread, because the query may block until the store's probe deadline.
+     * Reads the per-account write statistics of a store's primary on a new virtual thread, because the query may block
+     * for as long as the store's probe timeout.
      */
     private void pollAsync(MonitoredStore monitored, long nowNanos) {
         monitored.isPolling = true;
@@ -226,8 +236,8 @@ final class WriterMonitor implements Feature {
     private long pollPrimary(MonitoredStore monitored) throws ServerException {
         Moment since = leadsSince;
         InstanceKey primary = findSolePrimary(monitored.store.roles());
-        // Connect only while the probe connection works, so that a struggling server gets no extra connection, and
-        // scarce connections go to the probes.
+        // Read the write statistics only while freno's regular probe connection to the primary works. A struggling
+        // server then gets no extra connection, and scarce connections are left to the probes.
         boolean isWell = primary != null && monitored.store.isConnected(primary);
         if (since == null
                 || primary == null
@@ -272,15 +282,16 @@ final class WriterMonitor implements Feature {
                         monitored.tally.summarize(new CheckingApps(lastSeconds.get(), observedFor), refusedNanos, now);
                 monitored.latest = latest;
                 publishSilentWriter(monitored, latest.silent(), now.nanos());
-                // Cap the pause, because a machine that froze during the query would otherwise stop polling for hours.
+                // The pause before the next statistics query is proportional to this query's duration. Cap it, because
+                // a machine that froze during the query would otherwise stop polling for hours.
                 yield Math.min(PAUSE_FACTOR * (now.nanos() - polledNanos), RARE_NANOS);
             }
         };
     }
 
     /**
-     * Returns the only server that replicates from no other, under the first of its names, or null if there are several
-     * such servers or none.
+     * Returns the store's primary, which is the only server that replicates from no other, or null if there are several
+     * such servers or none. If the primary is listed under several host names, the first in sort order is returned.
      */
     static @Nullable InstanceKey findSolePrimary(Roles roles) {
         SortedMap<InstanceKey, String> pure = new TreeMap<>(roles.primaries());
@@ -290,8 +301,8 @@ final class WriterMonitor implements Feature {
     }
 
     /**
-     * Returns how long the store has been refusing writes, or 0 if the cause is a missing value. An unreachable host is
-     * not the fault of any writer.
+     * Returns how long the store has been refusing writes. Returns 0 if the cause is a missing metric value, because no
+     * writing account should be blamed for an unreachable host.
      */
     private static long behindNanos(LiveStore store, Moment now) {
         return Checker.verdict(store.state(), now).decisive().reason().hasValue() ? store.refusedNanos(now.nanos()) : 0;

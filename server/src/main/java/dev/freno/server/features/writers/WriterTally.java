@@ -20,12 +20,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes each account's share of the writes ({@link Writers}) from successive readings of the primary's per-account
- * counters. Only differences between readings count, and never across a restart, a change of server or a counter reset.
+ * Computes each database account's share of the writes from successive readings of the primary's per-account counters.
+ * The difference between two readings is a sample. No sample spans a server restart, a change of server or a counter
+ * reset.
  *
- * <p>An account that sends no checks is blamed if it wrote at least {@link #MIN_SHARE} of the total, and if in
- * {@link #MIN_SAMPLES} samples it reached both that share and the rate {@link #SIGNIFICANT_RATE}. One sample is enough
- * for a transaction as large as {@link #HUGE_TRANSACTION_SECONDS}. Pure. Not thread-safe.
+ * <p>An account whose apps send no checks is blamed for the lag if it wrote at least a third of the total
+ * ({@link #MIN_SHARE}), and if in three samples ({@link #MIN_SAMPLES}) it reached both that share and
+ * {@link #SIGNIFICANT_RATE}. One sample is enough if it contains a huge transaction (see
+ * {@link #HUGE_TRANSACTION_SECONDS}). Performs no I/O. Not thread-safe.
  */
 final class WriterTally {
     static final Duration USUAL = Duration.ofSeconds(30);
@@ -37,15 +39,18 @@ final class WriterTally {
      */
     static final Duration KNOWN = Duration.ofSeconds(30);
 
-    /** An app counts as cooperating if it sent a check within this time. */
+    /** A database account is not blamed for writing without checks if one of its apps sent a check within this time. */
     static final Duration ASKS = Duration.ofMinutes(10);
 
-    /** The write rate per second, for each unit, below which an account is assumed not to cause replication lag. */
+    /**
+     * The write rate, in bytes or rows per second, below which a database account is assumed not to cause replication
+     * lag.
+     */
     static final Map<Unit, Double> SIGNIFICANT_RATE = Map.of(Unit.BYTES, 100e3, Unit.ROWS, 100.0);
 
     /**
-     * A sample with this many seconds' worth of {@link #SIGNIFICANT_RATE} counts as a huge transaction, which takes a
-     * replica long to apply.
+     * If an account writes this many times {@link #SIGNIFICANT_RATE} (50 MB or 50,000 rows) between two readings of the
+     * counters, freno assumes one huge transaction, which takes a replica long to apply.
      */
     static final int HUGE_TRANSACTION_SECONDS = 500;
 
@@ -53,8 +58,9 @@ final class WriterTally {
     static final int MIN_SAMPLES = 3;
 
     /**
-     * No account is blamed unless the per-account counters explain at least this fraction of the log's growth. The
-     * remainder comes from unfinished statements or the server's own work.
+     * No database account is blamed for lag unless the per-account counters explain at least this fraction of the
+     * growth of the server's log, such as the WAL. The remainder comes from unfinished statements or the server's own
+     * work.
      */
     private static final double MIN_ATTRIBUTED_FRACTION = 0.5;
 
@@ -83,7 +89,10 @@ final class WriterTally {
     private @Nullable WrittenByAccount before;
     private long beforeNanos;
 
-    /** The amount that each account wrote, and the growth of the server's log, between two readings of the counters. */
+    /**
+     * How much each database account wrote between two readings of the primary's counters, and how much the server's
+     * log, such as the WAL, grew meanwhile.
+     */
     private record WriteSample(long fromNanos, long toNanos, Map<String, Long> written, long log) {}
 
     /**
@@ -96,6 +105,8 @@ final class WriterTally {
     record CheckingApps(@Nullable Map<String, Long> lastSeconds, Duration observedFor) {}
 
     /**
+     * Creates empty statistics of the writes of each database account on one store.
+     *
      * @param configured the apps that write with each account; an empty list for an account that is not expected to
      *     send checks
      */
@@ -124,10 +135,11 @@ final class WriterTally {
         totals.keySet().retainAll(written.keySet());
         boolean hasFallen = written.values().removeIf(more -> more < 0);
         if (hasFallen && (latest.log() == 0 || sum(latest.written()) <= latest.log() - last.log())) {
-            return; // the counters were reset, so the differences are meaningless
+            // The server's per-account counters were reset, so their differences from the last reading are meaningless.
+            return;
         }
-        // Otherwise a counter fell because pg_stat_statements evicted rare statements, which affects only the accounts
-        // of those statements.
+        // If an account's write counter fell without a general reset, pg_stat_statements has evicted that account's
+        // rare statements. The differences of the other accounts are still valid.
         written.keySet().removeAll(INTERNAL);
         written.values().removeIf(more -> more == 0);
         written.forEach((account, more) -> totals.merge(account, more, Long::sum));

@@ -15,7 +15,9 @@ import java.util.stream.Stream;
  * place atomically, so a killed process never leaves a partial directory in the cache.
  */
 record Cache(Path directory) {
-    /** Creates and fills a directory for the cache. The target path does not exist yet. */
+    /**
+     * Creates and fills a directory that is then cached, such as an unpacked MariaDB. The target does not exist yet.
+     */
     interface DirectoryBuilder {
         void make(Path target) throws IOException;
     }

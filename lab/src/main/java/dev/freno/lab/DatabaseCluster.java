@@ -19,7 +19,9 @@ import java.util.function.Consumer;
 public abstract class DatabaseCluster<S extends DatabaseServer> implements AutoCloseable {
     final LabDirectory files;
 
-    /** The primary, followed by the replicas. Filled once, before the cluster is visible to other threads. */
+    /**
+     * The test cluster's servers: the primary, then the replicas. Filled once, before other threads see the cluster.
+     */
     final List<S> servers = new ArrayList<>();
 
     private final LabUser root;

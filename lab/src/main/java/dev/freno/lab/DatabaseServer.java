@@ -22,7 +22,11 @@ public abstract class DatabaseServer extends ServerProcess {
     /** An idle connection for the next query, because tests poll often and a login costs far more than a query. */
     private final AtomicReference<@Nullable Connection> idleConnection = new AtomicReference<>();
 
-    /** @param root the superuser account of the database server */
+    /**
+     * Creates a database server that is not started yet, and that gets a free port at its first start.
+     *
+     * @param root the superuser account of the database server
+     */
     DatabaseServer(String name, LabUser root) {
         super(name, 0);
         this.root = root;

@@ -21,7 +21,7 @@ public final class Eventually {
 
     private Eventually() {}
 
-    /** An assertion to poll, which throws as long as the expected condition does not hold. */
+    /** A test assertion that is retried until it passes. It throws as long as the expected condition does not hold. */
     @FunctionalInterface
     public interface Check {
         void run() throws Exception;
@@ -75,7 +75,9 @@ public final class Eventually {
         var _ = eventually(what, limit, condition, (Boolean holds) -> holds);
     }
 
-    /** Polls until the condition is true, for at most the default {@link #LIMIT}. */
+    /**
+     * Polls until the condition is true, and throws an {@link AssertionError} after the default limit of one minute.
+     */
     public static void eventually(String what, Callable<Boolean> condition) {
         eventually(what, LIMIT, condition);
     }

@@ -36,7 +36,7 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Starts a proxy that forwards traffic without any faults.
+     * Starts a TCP proxy that forwards traffic normally until a fault is injected.
      *
      * @param address the loopback address and free port to listen on
      * @param target the address to forward each connection to, which need not be listening yet
@@ -58,7 +58,7 @@ public final class FaultProxy implements AutoCloseable {
         return address.getPort();
     }
 
-    /** Returns the number of open proxied connections, including those whose endpoints have not yet noticed a fault. */
+    /** Returns the number of connections that are open in the proxy, even if a fault currently blocks their traffic. */
     public int connections() {
         return connections.size();
     }
@@ -73,12 +73,12 @@ public final class FaultProxy implements AutoCloseable {
         target = new InetSocketAddress(target.getAddress(), port);
     }
 
-    /** Returns the direction of traffic from the clients to the target server. */
+    /** Returns the client-to-server direction of the proxy, so that a test can delay or drop only that traffic. */
     public Flow forth() {
         return forth;
     }
 
-    /** Returns the direction of traffic from the target server to the clients. */
+    /** Returns the server-to-client direction of the proxy, so that a test can delay or drop only that traffic. */
     public Flow back() {
         return back;
     }
@@ -94,7 +94,8 @@ public final class FaultProxy implements AutoCloseable {
         try {
             if (listener != null && acceptor != null) {
                 listener.close();
-                // The socket keeps accepting connections until the thread blocked in accept() has left.
+                // Wait for the accepting thread to end, because a closed listening socket keeps accepting connections
+                // while a thread is still blocked in accept().
                 acceptor.join();
                 Eventually.eventually("new connections are refused", this::isRefusing);
             }
@@ -154,7 +155,7 @@ public final class FaultProxy implements AutoCloseable {
                 connection.start(target, forth, back);
             }
         } catch (IOException e) {
-            // cut() closed the listening socket, which ends the accept loop.
+            // The proxy has closed its listening socket to refuse new connections, which ends the accept loop.
         }
     }
 

@@ -19,17 +19,20 @@ public final class Flow {
         limit(Long.MAX_VALUE);
     }
 
-    /** Silently holds back all bytes, ends of streams and new connections, as if the network cable were unplugged. */
+    /**
+     * Simulates an unplugged network cable in this direction of the proxy: data, disconnects and new connections are
+     * held back, and neither side gets an error.
+     */
     public synchronized void hang() {
         held = true;
     }
 
-    /** Discards all bytes in this direction. A connection that has lost bytes never recovers. */
+    /** Makes the proxy discard all bytes sent in this direction. A connection that has lost bytes never recovers. */
     public void drop() {
         dropping = true;
     }
 
-    /** Adds latency to all bytes in this direction. A delay of zero removes the latency. */
+    /** Makes the proxy delay all bytes sent in this direction. A delay of zero removes the added latency. */
     public synchronized void delay(Duration delay) {
         delayNanos = delay.toNanos();
     }
@@ -44,7 +47,10 @@ public final class Flow {
         return dropping;
     }
 
-    /** Blocks until bytes that arrived at this {@link System#nanoTime()} may be forwarded, given any hang or delay. */
+    /**
+     * Blocks until the proxy may forward bytes that it received at the given {@link System#nanoTime()}: the injected
+     * latency has passed, and the traffic is not held back by {@link #hang}.
+     */
     synchronized void awaitPassage(long arrivedNanos) throws InterruptedException {
         while (held || arrivedNanos + delayNanos > System.nanoTime()) {
             if (held) {
@@ -55,7 +61,10 @@ public final class Flow {
         }
     }
 
-    /** Blocks for the time that these bytes take at the bandwidth limit. Changing the limit ends the wait early. */
+    /**
+     * Simulates the proxy's bandwidth limit by blocking for as long as the given number of bytes would take to
+     * transfer. Changing the limit ends the wait early.
+     */
     synchronized void awaitTransport(int bytes) throws InterruptedException {
         long start = System.nanoTime();
         long limit = bytesPerSecond;

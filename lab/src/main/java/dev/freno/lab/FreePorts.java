@@ -21,7 +21,10 @@ public final class FreePorts {
     private static final int ATTEMPTS = 1_000;
     private static final int HIGHEST = firstEphemeral(Path.of("/proc/sys/net/ipv4/ip_local_port_range"));
 
-    /** The port range is split into this many parts, one for each parallel test JVM. The build numbers JVMs from 1. */
+    /**
+     * The range of test ports is split into this many parts, so that test JVMs that run in parallel never pick the same
+     * port. The build gives each JVM a number, from 1, that selects its part.
+     */
     private static final int PARTS = 8;
 
     private static final int PROCESS = Integer.getInteger("freno.lab.process", 0);

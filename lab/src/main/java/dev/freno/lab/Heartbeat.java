@@ -33,7 +33,7 @@ public final class Heartbeat implements AutoCloseable {
             "update meta.heartbeat set ts = timestampadd(microsecond, ?, '1970-01-01') where id = 1";
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** The time for which the commit time of each heartbeat is retained. */
+    /** How long the commit time of each heartbeat write is remembered for computing the replicas' true lag. */
     private static final long REMEMBERED_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final Thread thread =
@@ -73,7 +73,10 @@ public final class Heartbeat implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    /** Stops writing heartbeats to the current primary, and aborts a hung write. Call {@link #moveTo} next. */
+    /**
+     * Stops writing heartbeats to the old primary during a failover, and aborts a write that hangs. Call
+     * {@link #moveTo} afterwards to continue on the new primary.
+     */
     void leave() {
         primary = null;
         Connection left = connection;
@@ -101,8 +104,8 @@ public final class Heartbeat implements AutoCloseable {
     }
 
     /**
-     * Returns the {@link System#nanoTime()} since which a server that has applied the given heartbeat is lagging. That
-     * is the commit time of the next heartbeat, or empty if no later heartbeat exists.
+     * Given the last heartbeat that a replica has applied, returns since when the replica has been lagging: the
+     * {@link System#nanoTime()} at which the next heartbeat was committed. Returns empty if no later heartbeat exists.
      */
     OptionalLong missingSinceNanos(long appliedMicros) {
         Map.Entry<Long, Long> next = committed.higherEntry(appliedMicros);
@@ -110,8 +113,8 @@ public final class Heartbeat implements AutoCloseable {
     }
 
     /**
-     * Waits for a heartbeat that begins after this call, and returns its commit time by {@link System#nanoTime()}. A
-     * stalled replica is lagging from that time on.
+     * Waits for the next heartbeat write on the primary, and returns the {@link System#nanoTime()} of its commit. A
+     * replica that was stalled before this call has been lagging since that commit.
      */
     public long awaitNext() {
         long now = nowMicros();
@@ -133,7 +136,8 @@ public final class Heartbeat implements AutoCloseable {
                     connection = opened;
                     writeOn(server, update);
                 } catch (SQLException e) {
-                    // The primary is down, or leave() aborted the connection. Retry after a pause.
+                    // The heartbeat write failed because the primary is down, or a failover aborted the connection.
+                    // Retry after a pause.
                 }
             }
             LockSupport.parkNanos(RETRY_NANOS);

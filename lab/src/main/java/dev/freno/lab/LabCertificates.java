@@ -47,7 +47,8 @@ public record LabCertificates(Path authority, Path serverCertificate, Path serve
                     Files.writeString(directory.resolve("server.pem"), server.getCertificatePEM()),
                     Files.writeString(directory.resolve("server-key.pem"), server.getPrivateKeyPEM()),
                     Files.writeString(directory.resolve("stranger-ca.pem"), stranger.getCertificatePEM()));
-        } catch (Exception e) { // CertificateBuilder declares plain Exception
+        } catch (Exception e) {
+            // Netty's CertificateBuilder declares "throws Exception", so no narrower type can be caught.
             throw new LabException("cannot make certificates", e);
         }
     }

@@ -101,8 +101,8 @@ public final class LabCluster extends DatabaseCluster<LabServer> {
     }
 
     /**
-     * Undoes {@link #slowReplica}, {@link #limitReplica} or {@link #freeze}, without waiting for the replica to catch
-     * up.
+     * Restores a replica to full speed after {@link #slowReplica}, {@link #limitReplica} or {@link #freeze}, without
+     * waiting for the replica to catch up.
      */
     public void releaseReplica(int index) {
         replica(index).release();
@@ -162,8 +162,9 @@ public final class LabCluster extends DatabaseCluster<LabServer> {
                 other.rejoin(promotionPosition);
             }
         }
-        // Move the heartbeat last. On a busy machine, repointing the replicas takes a second, during which freno could
-        // not detect that they lack the new primary's writes.
+        // Start writing heartbeats on the new primary only after the replicas have been repointed. On a busy machine
+        // repointing takes a second, during which freno could not detect that the replicas lack the new primary's
+        // writes.
         heartbeat.moveTo(next);
     }
 
@@ -174,8 +175,8 @@ public final class LabCluster extends DatabaseCluster<LabServer> {
     }
 
     /**
-     * Thaws or restarts the original primary, and makes it the primary again if a replica was promoted. Replicas
-     * reconnect by themselves within two seconds.
+     * Resumes the original primary if it is frozen, restarts it if it is dead, and makes it the primary again if a
+     * replica was promoted. Replicas reconnect by themselves within two seconds.
      */
     public synchronized void healPrimary() {
         primary().revive();

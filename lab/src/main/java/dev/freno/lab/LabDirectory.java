@@ -14,9 +14,9 @@ class LabDirectory implements AutoCloseable {
     private static final long REMOVAL_LIMIT_SECONDS = 120;
 
     /**
-     * The shell script that removes the directory when its input closes. It retries for 30 seconds, because servers
-     * that are being killed may still write files. It also removes the shared memory segment that a killed PostgreSQL
-     * leaves behind, whose id is in postmaster.pid.
+     * A shell script that removes the temporary directory when the script's stdin closes, which also happens when this
+     * JVM is killed. The script retries for 30 seconds, because servers that are being killed may still write files. It
+     * also removes the shared memory segment that a killed PostgreSQL leaves behind, whose id is in postmaster.pid.
      */
     private static final String REMOVE_AT_END = """
         trap '' HUP INT QUIT TERM

@@ -15,7 +15,7 @@ public final class LabServer extends DatabaseServer {
     private final List<String> command;
 
     /**
-     * Prepares the server's command line, without starting the server.
+     * Prepares the {@code mariadbd} command line of a test server, without starting the server.
      *
      * @param id the {@code server_id}, which is 1 for the primary
      */
@@ -107,14 +107,17 @@ public final class LabServer extends DatabaseServer {
     }
 
     /**
-     * Replicates from the server on this port, starting at the first transaction not yet applied. A stopped SQL thread
-     * stays stopped.
+     * Points this replica at the replication source on the given local port, starting at the first transaction not yet
+     * applied. A stopped SQL thread stays stopped.
      */
     void replicateFrom(int port) {
         replicateFrom(port, "");
     }
 
-    /** Replicates from the server on this port, starting at the given GTID position unless the position is empty. */
+    /**
+     * Points this replica at the replication source on the given local port. Unless the given GTID position is empty,
+     * {@code gtid_slave_pos} is set to that position first.
+     */
     private void replicateFrom(int port, String position) {
         boolean isStalled = replicaStatus("Slave_SQL_Running").equals(Optional.of("No"));
         execute("STOP SLAVE");
@@ -130,7 +133,10 @@ public final class LabServer extends DatabaseServer {
                 isStalled ? "START SLAVE IO_THREAD" : "START SLAVE");
     }
 
-    /** Applies the relay log, removes the replication source and enables writes. Returns the server's GTID position. */
+    /**
+     * Promotes this replica to primary: applies the relay log, removes the replication source and turns
+     * {@code read_only} off. Returns the GTID position at the promotion.
+     */
     String promote() {
         execute("STOP SLAVE IO_THREAD");
         awaitGtidPosition(replicaStatus("Gtid_IO_Pos").orElseThrow());

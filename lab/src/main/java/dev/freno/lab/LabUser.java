@@ -13,8 +13,8 @@ public record LabUser(String name, String password) {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     static {
-        // The MariaDB driver logs each statement at DEBUG, including passwords. It reads this property when its first
-        // class is loaded.
+        // Turn off the MariaDB driver's logging, which would print each statement at DEBUG level, including passwords.
+        // The driver reads this system property once, when its first class is loaded.
         if (System.getProperty("mariadb.logging.disable") == null) {
             System.setProperty("mariadb.logging.disable", "true");
         }

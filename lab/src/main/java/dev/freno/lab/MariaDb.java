@@ -31,7 +31,10 @@ import java.util.stream.Stream;
  * @param installer the path of {@code mariadb-install-db}
  */
 record MariaDb(Path base, Path daemon, Path installer) {
-    /** The MariaDB version on the build's class path. A download must match this version and the SHA-256 below. */
+    /**
+     * The MariaDB version that tests use if none is installed. The jar on the build's class path and the downloaded jar
+     * must both have this version, and the download is verified against {@link #SHA256}.
+     */
     static final String VERSION = "11.4.5";
 
     static final String SHA256 = "5c6dcab86a79b6cd6b8957ce48a66a97312150ee86fab8ae658495ab09841854";
@@ -133,7 +136,8 @@ record MariaDb(Path base, Path daemon, Path installer) {
                 "--no-defaults",
                 "--basedir=" + base,
                 "--datadir=" + data,
-                // In a shared /tmp, two servers that start at the same time can choose the same temporary file names.
+                // Give each server its own tmpdir: in a shared /tmp, two servers that start at the same time can choose
+                // the same temporary file names.
                 "--tmpdir=" + data));
         command.addAll(INNODB_OPTIONS);
         command.addAll(files.userOption());

@@ -77,7 +77,8 @@ public final class MySqlServer extends DatabaseServer implements AutoCloseable {
                     Program.line(command(system, target), "--initialize-insecure"),
                     Program.NOTHING,
                     directory.path().resolve("install.log"));
-            Files.delete(target.resolve("auto.cnf")); // so that each copy generates its own server_uuid
+            // Delete auto.cnf, so that each server started from a copy of this directory generates its own server_uuid.
+            Files.delete(target.resolve("auto.cnf"));
         });
     }
 

@@ -17,7 +17,10 @@ public final class PostgresCluster extends DatabaseCluster<PostgresServer> {
 
     private static final String ARCHIVE = "postgres-linux-x86_64.txz";
 
-    /** The default postgresql.conf, tuned for speed over durability. A cluster's own settings are appended and win. */
+    /**
+     * The postgresql.conf of the test servers, tuned for speed over durability. A test's own settings are appended, and
+     * so override these.
+     */
     private static final String SETTINGS = """
             listen_addresses = '%s'
             unix_socket_directories = ''

@@ -93,7 +93,7 @@ public final class PostgresReader implements AutoCloseable {
                 }
             }
         } catch (SQLException e) {
-            // The replication connection was closed, which ends the reader thread.
+            // The connection to the logical replication slot was closed, which ends the thread that reads the slot.
         }
     }
 
@@ -105,7 +105,7 @@ public final class PostgresReader implements AutoCloseable {
             thread.join();
             connection.close();
         } catch (SQLException e) {
-            // The replication connection is already closed.
+            // Closing can fail if the replication connection is already broken, which leaves nothing to clean up.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

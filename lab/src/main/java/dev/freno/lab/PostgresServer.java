@@ -41,15 +41,16 @@ public final class PostgresServer extends DatabaseServer {
     public void set(String setting, String value) {
         String before = queryText("SELECT clock_timestamp()");
         execute("ALTER SYSTEM SET " + setting + " = '" + value.replace("'", "''") + "'", "SELECT pg_reload_conf()");
-        // Once pg_conf_load_time() has advanced, the postmaster has reloaded and signaled its processes.
+        // Wait until pg_conf_load_time() has advanced, which shows that the postmaster has reloaded the configuration
+        // and signaled its processes.
         Eventually.eventually(
                 "that " + this + " reads its settings",
                 () -> queryText("SELECT pg_conf_load_time() > '" + before + "'").equals("t"));
     }
 
     /**
-     * Freezes PostgreSQL's background writer until {@link #thaw}. That process otherwise writes a running-transactions
-     * record to the WAL every 15 seconds, which marks a point where logical decoding can restart.
+     * Freezes PostgreSQL's background writer with SIGSTOP until {@link #thaw}, so that it cannot write its
+     * running-transactions record to the WAL every 15 seconds. Logical decoding can only restart at such a record.
      */
     public void stopNotes() {
         Program.signal(

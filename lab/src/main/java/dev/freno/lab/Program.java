@@ -35,9 +35,9 @@ public final class Program implements AutoCloseable {
     private static final List<String> SYSTEM_DIRECTORIES = List.of("/usr/local/sbin", "/usr/sbin", "/sbin");
 
     /**
-     * The shell script that forks the watcher and execs the command. The watcher only kills the command while the
-     * command is still its parent, so a reused pid is safe. It also kills the command's children, which may be stopped
-     * and would not notice that their parent has died.
+     * The shell script that runs a command together with a watcher process, which kills the command when this JVM ends.
+     * The watcher first verifies that the command is still its parent, so it never kills a process that has reused the
+     * pid. It also kills the command's children, which may be stopped and would not notice that their parent has died.
      */
     private static final String WATCH_AND_EXEC = """
         exec 3<&0 <"$1"

@@ -33,8 +33,9 @@ final class ProxiedConnection {
     private final AtomicInteger openStreams = new AtomicInteger(2);
     private volatile boolean gap;
 
-    /** Received bytes with their arrival time. An empty array marks the end of the stream. */
-    @SuppressWarnings("ArrayRecordComponent") // chunks are never compared
+    /** Bytes that the proxy has received but not yet forwarded, with their arrival time. An empty array marks EOF. */
+    // An array as a record component breaks equals(), but these records are never compared.
+    @SuppressWarnings("ArrayRecordComponent")
     private record Chunk(byte[] bytes, long arrivedNanos) {}
 
     private interface IoTask {
@@ -46,7 +47,10 @@ final class ProxiedConnection {
         this.whenClosed = whenClosed;
     }
 
-    /** In the background, connects to the target once the flow allows, and forwards bytes in both directions. */
+    /**
+     * Starts proxying this connection in the background: connects to the target server, after any injected hang or
+     * delay, and then forwards bytes in both directions.
+     */
     void start(InetSocketAddress target, Flow forth, Flow back) {
         runInBackground(() -> {
             forth.awaitPassage(System.nanoTime());
@@ -98,7 +102,7 @@ final class ProxiedConnection {
             client.setSoLinger(true, 0);
             server.setSoLinger(true, 0);
         } catch (IOException e) {
-            // The socket is already closed.
+            // Setting SO_LINGER fails if the socket is already closed, and a closed socket needs no reset.
         }
         close();
     }
@@ -108,7 +112,7 @@ final class ProxiedConnection {
                 server) {
             threads.shutdownNow();
         } catch (IOException e) {
-            // The socket is unusable even if closing it failed.
+            // Ignore a failure to close the proxy's sockets, because they are not used again.
         }
         whenClosed.accept(this);
     }
@@ -119,11 +123,14 @@ final class ProxiedConnection {
                 try {
                     task.run();
                 } catch (IOException | InterruptedException e) {
-                    close(); // one peer has disconnected, or the proxy closed the connection
+                    // The client or the server has disconnected, or the proxy has closed the connection. Close both
+                    // sockets.
+                    close();
                 }
             });
         } catch (RejectedExecutionException e) {
-            // The connection is already closed.
+            // The proxied connection is already closed and its threads are shut down, so there is nothing left to
+            // forward.
         }
     }
 }

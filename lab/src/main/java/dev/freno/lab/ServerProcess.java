@@ -33,7 +33,11 @@ public abstract class ServerProcess {
     private volatile boolean frozen;
     private @Nullable Program slowdown;
 
-    /** @param port the port to listen on, or 0 to choose a free port at the first start */
+    /**
+     * Creates a server process for tests, without starting it.
+     *
+     * @param port the port to listen on, or 0 to choose a free port at the first start
+     */
     protected ServerProcess(String name, int port) {
         this.name = name;
         this.port = port;
@@ -123,7 +127,9 @@ public abstract class ServerProcess {
         program().signal(signal);
     }
 
-    /** Waits for the server to exit after {@link #end}. If the server does not exit, kills it and throws. */
+    /**
+     * Waits for the server to exit after a shutdown signal. If it is still running after a minute, kills it and throws.
+     */
     public final void awaitEnd() {
         try {
             Eventually.eventually("the end of " + this, () -> !isAlive());
@@ -147,7 +153,8 @@ public abstract class ServerProcess {
     public final synchronized void freeze() {
         endSlowdown();
         frozen = true;
-        program().signal("STOP"); // stop the parent first, so that it cannot fork new children
+        // Stop the server's main process first, so that it cannot fork new children while they are being stopped.
+        program().signal("STOP");
         signal("STOP");
     }
 
@@ -159,11 +166,12 @@ public abstract class ServerProcess {
     }
 
     /**
-     * Signals the server and its PostgreSQL child processes, which have their own process groups. The watcher shell
-     * that kills the server when this JVM ends is never signaled.
+     * Sends a signal to the server's process and, for PostgreSQL, to its child processes, which have their own process
+     * groups. The watcher shell that kills the server when this JVM ends is never signaled.
      */
     private void signal(String signal) {
-        if (isAlive()) { // the pid of a dead server may have been reused
+        if (isAlive()) {
+            // Signal only a running server, because another process may have reused a dead server's pid.
             Stream<ProcessHandle> others = ProcessHandle.of(pid()).stream()
                     .flatMap(ProcessHandle::children)
                     .filter(child -> child.info().command().orElse("").endsWith("/postgres"));
@@ -174,7 +182,10 @@ public abstract class ServerProcess {
         }
     }
 
-    /** Lets one of the server's processes run only for the given fraction of time, between 0 and 1 exclusive. */
+    /**
+     * Slows down one of the server's processes with alternating SIGSTOP and SIGCONT, so that the process runs only for
+     * the given fraction of time, between 0 and 1 exclusive.
+     */
     final synchronized void slowDown(long pid, double share) {
         thaw();
         String stopped = String.format(Locale.ROOT, "%.4f", 0.1 * (1 - share));
@@ -183,7 +194,10 @@ public abstract class ServerProcess {
                 List.of("/bin/sh", "-c", STOP_AND_GO, "slow", "" + pid, stopped, running), Program.NOTHING);
     }
 
-    /** Kills the slowdown script. The slowed process may be left stopped, so it may need SIGCONT. */
+    /**
+     * Kills the script that slows down the server with alternating SIGSTOP and SIGCONT. The server's process may be
+     * left stopped, so the caller may have to send SIGCONT.
+     */
     private void endSlowdown() {
         if (slowdown != null) {
             slowdown.close();

@@ -8,14 +8,17 @@ import java.time.Duration;
  * concurrently with another such test. Thread-safe.
  */
 public final class SharedLab {
-    /** The heartbeat interval of the shared cluster. It is long because each write costs CPU on three servers. */
+    /**
+     * Interval between heartbeat writes in the MariaDB cluster that all tests share. It is long because each write
+     * costs CPU on three servers.
+     */
     public static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
 
     private SharedLab() {}
 
     /**
-     * Starts the shared cluster on first use. If the start fails, every later use fails with that first error as its
-     * cause.
+     * Starts the MariaDB cluster that all tests share, lazily on first use. If the start fails, every later use fails
+     * with that first error as its cause.
      */
     private static final class Holder {
         private static final LabCluster CLUSTER =

@@ -20,14 +20,19 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Thread-safe. Runs one thread per server until closed.
  */
 public final class TrueLag implements AutoCloseable {
-    /** The time for which lag readings are retained. */
+    /**
+     * How long the measurements of each server's replication lag are kept for later comparison with freno's answers.
+     */
     private static final long REMEMBERED_NANOS = Duration.ofMinutes(5).toNanos();
 
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Heartbeat heartbeat;
     private final long intervalNanos;
-    /** For each server, maps the start time of each reading to the time since which the server was lagging. */
+    /**
+     * The results of polling the heartbeat on each server: the time at which each query was sent, mapped to the time
+     * since which the server was then lagging.
+     */
     private final Map<LabServer, ConcurrentSkipListMap<Long, Long>> readings = new LinkedHashMap<>();
 
     private volatile boolean running = true;
@@ -87,9 +92,9 @@ public final class TrueLag implements AutoCloseable {
     }
 
     /**
-     * Returns a lower bound for the lag of the slowest server throughout a {@link System#nanoTime()} interval. A
-     * heartbeat that a server still lacked after the interval was also missing during the interval. Call
-     * {@link #awaitKnown} first.
+     * Returns a lower bound for the replication lag of the slowest given server throughout a {@link System#nanoTime()}
+     * interval. The bound holds because a heartbeat that a server had still not applied after the interval was also
+     * missing during the interval. Call {@link #awaitKnown} first.
      */
     public Duration atLeast(Collection<LabServer> servers, long fromNanos, long untilNanos) {
         Duration worst = Duration.ZERO;
@@ -102,13 +107,14 @@ public final class TrueLag implements AutoCloseable {
     }
 
     /**
-     * Returns an upper bound for the lag of the slowest server during an interval. A heartbeat that a server had
-     * applied before the interval was also present during the interval.
+     * Returns an upper bound for the replication lag of the slowest given server during a time interval. The bound
+     * holds because a heartbeat that a server had applied before the interval was also present during the interval.
      */
     public Duration atMost(Collection<LabServer> servers, long fromNanos, long untilNanos) {
         long sinceNanos = NEVER;
         for (LabServer server : servers) {
-            // The last reading may still have been running when the interval began, so use the reading before it.
+            // The last heartbeat query sent before the interval may have finished inside the interval, so use the query
+            // before that one.
             Long last = readingsOf(server).lowerKey(fromNanos);
             Map.Entry<Long, Long> before =
                     last == null ? null : readingsOf(server).lowerEntry(last);
@@ -117,13 +123,19 @@ public final class TrueLag implements AutoCloseable {
         return lagBetween(sinceNanos, untilNanos);
     }
 
-    /** Returns how old the server's latest successful reading was at the given time, which grows while it is down. */
+    /**
+     * Returns how long before the given time the heartbeat was last read from a server. This grows while the server is
+     * down.
+     */
     public Duration silence(LabServer server, long nanos) {
         Long lastReadingNanos = readingsOf(server).lowerKey(nanos);
         return lagBetween(lastReadingNanos == null ? 0 : lastReadingNanos, nanos);
     }
 
-    /** Waits until every server has a reading that began after this call. All servers must be up, or come up. */
+    /**
+     * Waits until the heartbeat has been read from every server at least once more, so that the lag up to now is known.
+     * All servers must be up, or come up.
+     */
     public void awaitKnown() {
         long now = System.nanoTime();
         Eventually.eventually(

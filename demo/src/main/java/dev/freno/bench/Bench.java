@@ -87,7 +87,8 @@ public abstract class Bench implements Callable<Integer> {
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         String classPath = System.getProperty("java.class.path");
         String first = classPath.split(File.pathSeparator, 2)[0];
-        // In an installation, start the node with -jar as in production. A node needs only freno.jar.
+        // When freno runs from an installed package, start the node with "java -jar freno.jar", as in production. The
+        // node needs none of the benchmark's other jars.
         if (first.endsWith("/freno.jar")) {
             command.removeIf(option -> option.startsWith("--enable-native-access"));
             command.addAll(List.of("-jar", first));
@@ -126,7 +127,9 @@ public abstract class Bench implements Callable<Integer> {
             super(usual);
         }
 
-        /** The freno nodes under comparison, keyed by the names that the benchmark prints. */
+        /**
+         * The running freno nodes that a benchmark compares, keyed by the names under which their results are printed.
+         */
         record Nodes(Map<String, GroupNode> all) implements AutoCloseable {
             @Override
             public void close() {
@@ -135,8 +138,8 @@ public abstract class Bench implements Callable<Integer> {
         }
 
         /**
-         * Starts a node of this freno and, if {@code --beside} is given, a node of the other freno with the same
-         * stores.
+         * Starts the freno nodes to compare, with the same stores: one node of this build and, if {@code --beside} is
+         * given, one node of the freno program that the option names.
          */
         final Nodes start(String own, Path directory, String... stores) throws IOException {
             Map<String, GroupNode> nodes = new LinkedHashMap<>();

@@ -20,9 +20,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Deletes old rows by an indexed date with {@code freno change}, with pt-archiver along the index, and with a plain
- * loop, one after the other on equal tables. It prints the time of the whole command, and the time without the start,
- * which is measured on an empty table. It fails if a tool leaves rows.
+ * Compares three ways to delete old rows by an indexed date: {@code freno change}, pt-archiver and a plain DELETE loop.
+ * The tools run one after the other on equal tables. The benchmark prints each tool's total time, and its time without
+ * startup, which is measured on an empty table. The benchmark fails if a tool leaves matching rows.
  */
 @Command(
         name = "change",
@@ -30,10 +30,15 @@ import picocli.CommandLine.Option;
 final class ChangeBench extends Bench.RepeatedBench {
     private static final int CHUNK = 1_000;
 
-    /** Times below this many seconds are within the noise of starting a command, so no ratio is printed for them. */
+    /**
+     * Purge times below this many seconds are within the noise of process startup, so the benchmark prints no speed
+     * ratio between tools for them.
+     */
     private static final double LEAST_SECONDS = 0.1;
 
-    /** The start of a command is measured this often, and the shortest time is used. */
+    /**
+     * How many times each purge tool is run on an empty table to measure its startup time. The shortest time is used.
+     */
     private static final int STARTS = 3;
 
     private static final Duration LIMIT = Duration.ofHours(2);
@@ -222,7 +227,10 @@ final class ChangeBench extends Bench.RepeatedBench {
                 ratio(Percentiles.of(runs, Result::slowdown).median())));
     }
 
-    /** Formats two table cells: a tool's median time, and freno's median time divided by the tool's. */
+    /**
+     * Formats two cells of the benchmark's result table: a purge tool's median time, and the median time of
+     * {@code freno change} divided by that tool's time.
+     */
     private static String timeAndRatio(List<Result> runs, List<Result> freno, ToDoubleFunction<Result> time) {
         double seconds = Percentiles.of(runs, time).median();
         double frenoSeconds = Percentiles.of(freno, time).median();

@@ -10,14 +10,20 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs the {@link ChangeOracle} on each server, and prints the first jobs that break a property. */
+/**
+ * Runs randomly generated {@code freno change} jobs on each database server while disturbing them between chunks, and
+ * prints the first few jobs that violate a guarantee, for example by losing rows. See {@link ChangeOracle}.
+ */
 @Command(
         name = "change-oracle",
         description = "Disturb generated jobs of freno change between their chunks, and look for lost or doubled rows.")
 final class ChangeOracleBench extends Bench {
     private static final int PRINTED_VIOLATIONS = 5;
 
-    /** With fewer jobs than this, the fraction of jobs that freno accepts varies too much to require a minimum. */
+    /**
+     * The benchmark fails if freno rejects too many of the randomly generated jobs, but only if at least this many jobs
+     * ran. With fewer jobs, the rejected fraction varies too much by chance.
+     */
     private static final int JOBS_TO_JUDGE_SHARE = 50;
 
     @Option(names = "--jobs", description = "How many jobs run on each server (default: ${DEFAULT-VALUE}).")

@@ -49,7 +49,10 @@ final class CheckBench extends Bench.ComparisonBench {
 
     private record LoadPattern(String method, int connections) {}
 
-    /** The measurements of one HTTP server in one round. Refused checks are included in throughput and latency. */
+    /**
+     * The throughput, latency and CPU time of one HTTP server in one benchmark round. Refused checks are included in
+     * throughput and latency.
+     */
     private record Sample(double perSecond, double medianMicros, double highMicros, double cpuMicros, long refused) {}
 
     CheckBench() {

@@ -48,7 +48,8 @@ final class DeleteBench extends Bench.RepeatedBench {
     private static final Duration INTERVAL = Duration.ofMillis(4);
 
     /**
-     * The rows per INSERT when the table is filled. The replica catches up after each INSERT, so each wait is short.
+     * Number of rows per INSERT when the benchmark's table is filled. The benchmark waits for the replica after each
+     * INSERT, so that no single wait becomes long.
      */
     private static final int FILLED_AT_ONCE = 50_000;
 

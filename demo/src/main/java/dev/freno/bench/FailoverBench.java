@@ -83,7 +83,10 @@ final class FailoverBench extends Bench.RepeatedBench {
         group.awaitAll();
     }
 
-    /** Polls all nodes except the old leader, and returns the {@code nanoTime} of the first HTTP 200 for a check. */
+    /**
+     * After the leader has failed, sends checks to all other nodes, and returns the {@link System#nanoTime()} at which
+     * the first check was allowed.
+     */
     private static long awaitAllowedCheckOnOtherNode(NodeGroup group, GroupNode leader) {
         List<CompletableFuture<Long>> asking = new ArrayList<>();
         AtomicBoolean found = new AtomicBoolean();
@@ -101,8 +104,8 @@ final class FailoverBench extends Bench.RepeatedBench {
     }
 
     /**
-     * Sends a check every millisecond until any polling thread gets HTTP 200. Returns the {@code nanoTime} of this
-     * thread's HTTP 200, or {@code Long.MAX_VALUE} if this thread got none.
+     * Sends a check to one node every millisecond, until this or another polling thread gets HTTP 200. Returns the
+     * {@link System#nanoTime()} of this thread's HTTP 200, or {@code Long.MAX_VALUE} if this thread got none.
      */
     private static long pollUntilAllowed(GroupNode node, AtomicBoolean found) {
         long deadline = System.nanoTime() + LIMIT.toNanos();

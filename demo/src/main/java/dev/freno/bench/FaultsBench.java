@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Starts databases and runs the {@link FaultSuite}. After a violation, the latest requests and the logs are kept. */
+/**
+ * Injects faults into a group of three freno nodes with real databases (see {@link FaultSuite}), and looks for violated
+ * guarantees. After a violation, the latest requests and the logs are saved for inspection.
+ */
 @Command(name = "faults", description = "Hurt a group of three in every way, and look for broken promises.")
 final class FaultsBench extends Bench {
     private static final int MAX_MINUTES = (int) Duration.ofDays(7).toMinutes();

@@ -42,8 +42,8 @@ public final class GroupNode extends ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts a single node of this freno, or of another freno that accepts the same configuration. Returns without
-     * waiting until the node is ready.
+     * Starts a standalone freno node with the given command line, which may also run another freno implementation that
+     * accepts the same configuration. Returns without waiting until the node is ready.
      *
      * @param stores members of the configuration's JSON object {@code Stores}, as built by {@link StoresJson}
      */
@@ -114,8 +114,8 @@ public final class GroupNode extends ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Returns the throttle ratio of each throttled app and skipped host that the node lists. A skipped host has the
-     * ratio 1.
+     * Fetches the node's {@code /throttled-apps} and {@code /skipped-hosts}, and returns the throttle ratio by app or
+     * host name. A skipped host is given the ratio 1.
      *
      * @throws IllegalStateException if the node does not return the lists
      */

@@ -31,7 +31,10 @@ final class LagBench extends Bench.ComparisonBench {
     private static final String CHECK = "/check/bench/mysql/";
     private static final Pattern READING = Pattern.compile("(?:200|429),\"Value\":([0-9.E-]+).*\"AgeMillis\":([0-9]+)");
 
-    /** A replication fault or other situation to create, and the store whose checks are evaluated meanwhile. */
+    /**
+     * One scenario of the lag benchmark, such as a stopped SQL thread: the action that causes it, and the store that is
+     * checked meanwhile.
+     */
     private record Situation(String name, String store, Runnable action) {}
 
     LagBench() {
@@ -128,7 +131,8 @@ final class LagBench extends Bench.ComparisonBench {
             long sent = answer.sentNanos();
             long end = answer.endNanos();
             Duration least = truth.atLeast(lab.replicas(), sent, end);
-            // An unreachable primary may have committed unknown writes, so checks must be refused then as well.
+            // freno must refuse a check if the true lag exceeds the threshold, and also if the primary has been
+            // unreachable for that long, because the primary may have committed writes that the replicas lack.
             boolean isBad = least.compareTo(THRESHOLD) > 0
                     || truth.silence(lab.primary(), sent).compareTo(THRESHOLD) > 0;
             wrong += answer.status() == 200 && isBad ? 1 : 0;
@@ -139,7 +143,8 @@ final class LagBench extends Bench.ComparisonBench {
                 double value = 1e9 * Double.parseDouble(reading.group(1));
                 long age = Duration.ofMillis(Long.parseLong(reading.group(2))).toNanos();
                 Duration most = truth.atMost(lab.replicas(), sent - age, end - age);
-                // The reported lag counts as too low only if the true lag exceeds it by more than the reading's age.
+                // freno's measurement is already some milliseconds old when a check returns it. So the reported lag
+                // counts as too low only if the true lag exceeds it by more than that age.
                 double below = Math.min(0, value + end - sent + age - least.toNanos());
                 errors.add((Math.max(0, value - most.toNanos()) + below) / 1e6);
             }

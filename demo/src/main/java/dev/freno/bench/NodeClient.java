@@ -33,7 +33,7 @@ public final class NodeClient implements AutoCloseable {
     private int bodyStart;
 
     /**
-     * Creates a client that connects on its first request.
+     * Creates an HTTP client for one server. The connection is opened by the first request.
      *
      * @param limit the timeout of each request, including the whole response
      */
@@ -142,7 +142,7 @@ public final class NodeClient implements AutoCloseable {
         try (Socket _ = socket) {
             socket = null;
         } catch (IOException e) {
-            // The socket is discarded even if closing fails.
+            // Ignore a failure to close the HTTP connection, because the next request opens a new one.
         }
     }
 }

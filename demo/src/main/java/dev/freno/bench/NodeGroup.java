@@ -31,14 +31,22 @@ public final class NodeGroup implements AutoCloseable {
     private final List<ProxyLink> wires = new ArrayList<>();
     private final List<GroupNode> nodes = new ArrayList<>();
 
-    /** A proxy that carries the connections which node {@code from} opens to node {@code to}. */
+    /**
+     * A fault-injecting TCP proxy for the connections that one freno node ({@code from}) opens to another ({@code to}).
+     */
     public record ProxyLink(int from, int to, FaultProxy proxy) {
-        /** Returns the direction of the proxy's traffic that the given node sends. */
+        /**
+         * Returns the direction of this proxy that carries the given node's outgoing traffic, for injecting a one-way
+         * fault.
+         */
         public Flow of(int node) {
             return from == node ? proxy.forth() : proxy.back();
         }
 
-        /** Returns the direction of the proxy's traffic that the given node receives. */
+        /**
+         * Returns the direction of this proxy that carries the given node's incoming traffic, for injecting a one-way
+         * fault.
+         */
         public Flow towards(int node) {
             return from == node ? proxy.back() : proxy.forth();
         }
@@ -97,7 +105,7 @@ public final class NodeGroup implements AutoCloseable {
         }
     }
 
-    /** Generates a text for each node number from 1 to {@code size}, and joins the texts with a separator. */
+    /** Builds a list for a configuration or hosts file: one entry for each freno node, joined with a separator. */
     private static String joinForEachNode(int size, IntFunction<String> text, String between) {
         return IntStream.rangeClosed(1, size).mapToObj(text).collect(Collectors.joining(between));
     }

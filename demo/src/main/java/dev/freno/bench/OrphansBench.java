@@ -13,9 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Purges orders without a customer from tables of several sizes, to show that neither the memory of
- * {@code freno change} nor its transactions grow with the table. The transactions are read from the server's log, so
- * they include freno's writes to its own table.
+ * Deletes orders that have no customer from tables of several sizes, to show that neither the memory use nor the
+ * transaction size of {@code freno change} grows with the table. Transaction sizes are read from the binary log or WAL,
+ * so they include freno's writes to its checkpoint table.
  */
 @Command(name = "orphans", description = "The memory and the largest transaction of freno change, by the table's size.")
 final class OrphansBench extends Bench {
@@ -114,7 +114,8 @@ final class OrphansBench extends Bench {
                 "--where",
                 CONDITION);
         if (server.address().startsWith("postgresql")) {
-            // The benchmark reads this replication slot only after the purge, so freno must not wait for the slot.
+            // Make freno ignore the benchmark's own logical replication slot. The slot is read only after the purge, so
+            // freno would otherwise wait for the slot to catch up.
             command = Program.line(command, "--ignore", "slot.recorded");
         }
         Path log = Files.createTempFile("freno-bench-", ".log");

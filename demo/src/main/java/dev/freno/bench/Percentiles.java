@@ -16,7 +16,7 @@ public final class Percentiles {
         sorted = values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
     }
 
-    /** Builds a sample by extracting one number from each benchmark result. */
+    /** Collects one figure, such as the duration, from each benchmark result, for computing percentiles. */
     public static <T> Percentiles of(Collection<T> results, ToDoubleFunction<T> figure) {
         return new Percentiles(results.stream().map(figure::applyAsDouble).toList());
     }

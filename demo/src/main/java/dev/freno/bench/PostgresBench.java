@@ -39,12 +39,18 @@ final class PostgresBench extends Bench.RepeatedBench {
     private static final int CHUNK = 5_000;
     private static final Duration TIME = Duration.ofSeconds(40);
 
-    /** Each fault (slow standby, stalled slot consumer) occurs once in this period, at its own random offset. */
+    /**
+     * The benchmark injects each of its faults (a slow standby, a stalled consumer of a replication slot) once in this
+     * period, at a random offset.
+     */
     private static final Duration CYCLE = Duration.ofSeconds(40);
 
     private static final Duration SLOW = Duration.ofSeconds(12);
 
-    /** The fraction of time in which the slow standby may replay WAL. Pausing the replay takes a little extra time. */
+    /**
+     * While the benchmark slows down the standby, WAL replay runs for only this fraction of the time. In practice it
+     * runs slightly longer, because pausing the process takes time.
+     */
     private static final double REPLAY = 0.01;
 
     private static final Duration STILL = Duration.ofSeconds(10);
@@ -53,10 +59,15 @@ final class PostgresBench extends Bench.RepeatedBench {
     private static final Duration INTERVAL = Duration.ofMillis(10);
     private static final Duration CAUGHT_UP = Duration.ofMillis(100);
 
-    /** The PostgreSQL version that is bundled with freno. The benchmark needs {@code STRATEGY file_copy}. */
+    /**
+     * The PostgreSQL major version to benchmark, which is the one bundled with freno. The version must support
+     * {@code CREATE DATABASE ... STRATEGY file_copy}.
+     */
     private static final int VERSION = 18;
 
-    /** The table's row count. The default is more than a job can delete within its time limit. */
+    /**
+     * Number of rows in the benchmark's table. The default is more than a delete job can remove within its time limit.
+     */
     @Option(names = "--rows", description = "How many there are (default: ${DEFAULT-VALUE}).")
     int rows = 6_000_000;
 
@@ -117,7 +128,8 @@ final class PostgresBench extends Bench.RepeatedBench {
                 .withVersion(VERSION)
                 .with("max_slot_wal_keep_size", slotLimit + "MB")
                 .with("checkpoint_timeout", "30s")
-                // Autovacuum would run during only some of the jobs, and write as much WAL as the job itself.
+                // Turn off autovacuum, which would run during only some of the measured jobs, and write as much WAL as
+                // the job.
                 .with("autovacuum", "off");
         try (PostgresCluster lab = PostgresCluster.start(config)) {
             List<String> hosts = StoresJson.addresses(lab.servers());
@@ -183,7 +195,9 @@ final class PostgresBench extends Bench.RepeatedBench {
         return all.stream().filter(which).count();
     }
 
-    /** Creates the template database of frozen old rows, which {@link #fill} copies for each job. */
+    /**
+     * Creates a template database with the rows to delete, loaded by COPY FREEZE. Each measured job gets a fresh copy.
+     */
     private void createTemplateDatabase(PostgresCluster lab) throws SQLException {
         String file = lab.directory().resolve("rows").toString();
         lab.primary().execute("""
@@ -220,7 +234,10 @@ final class PostgresBench extends Bench.RepeatedBench {
         }
     }
 
-    /** Runs one delete job. The round number seeds the faults, so all jobs of a round meet the same faults. */
+    /**
+     * Runs and measures one delete job. The round number is the random seed for the timing of the injected faults, so
+     * all jobs of a benchmark round meet the same faults.
+     */
     private Result run(PostgresCluster lab, GroupNode node, int round, Pause pause)
             throws InterruptedException, SQLException {
         fill(lab);
@@ -284,7 +301,8 @@ final class PostgresBench extends Bench.RepeatedBench {
     }
 
     /**
-     * Returns true if a fault that starts at offset {@code from} is active. Faults wrap around the end of the cycle.
+     * Returns whether a periodically injected fault, such as a slow standby, is active at the elapsed time. The fault
+     * starts at the offset {@code from} in each cycle, and may extend into the next cycle.
      */
     private static boolean isFaultActive(long elapsed, long from, Duration length) {
         return Math.floorMod(elapsed - from, CYCLE.toNanos()) < length.toNanos();
@@ -310,7 +328,7 @@ final class PostgresBench extends Bench.RepeatedBench {
                 deleted += delete.executeUpdate();
             }
         } catch (InterruptedException timeIsOver) {
-            // The job's time is over: report the rows deleted so far.
+            // The benchmark interrupts the delete job at its time limit. Report the rows deleted so far.
         }
         double nanos = System.nanoTime() - begin;
         return new JobThroughput(deleted * 1e9 / nanos, waited / nanos);

@@ -28,18 +28,27 @@ final class ProbeBench extends Bench.ComparisonBench {
     private static final int MAX_HOSTS = 10_000;
     private static final Duration WARM_UP = Duration.ofSeconds(45);
 
-    /** The wait before each measurement. A GET check makes freno probe more often for the next ten seconds. */
+    /**
+     * Pause before each measurement, so that freno returns to its normal probe rate. The preceding GET check makes
+     * freno probe more often for ten seconds.
+     */
     private static final Duration SETTLE = Duration.ofSeconds(12);
 
     private static final Duration ROUND = Duration.ofSeconds(10);
     private static final int CHECKS = 100;
 
-    /** The maximum number of loopback addresses. Further hosts reuse the addresses in additional stores. */
+    /**
+     * Maximum number of loopback addresses on which one database server poses as separate hosts. To simulate more
+     * hosts, the addresses are reused in additional stores.
+     */
     private static final int MAX_ADDRESSES = 1_000;
 
     private static final int CONNECTIONS_PER_HOST = 8;
 
-    /** The heartbeat interval, long enough that almost every statement that the database counts is a probe. */
+    /**
+     * Interval between heartbeat writes. It is long, so that almost all statements that the database server counts are
+     * freno's probes.
+     */
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
 
     @Option(names = "--hosts", description = "How many (default: ${DEFAULT-VALUE}).")
@@ -94,7 +103,8 @@ final class ProbeBench extends Bench.ComparisonBench {
             LabServer server = usualMetric ? lab.replica(0) : lab.primary();
             List<String> stores = new ArrayList<>(List.of(stores(lab, server.port(), addresses)));
             if (postgres != null) {
-                // All PostgreSQL stores can use one server, because stores do not share their probes.
+                // One PostgreSQL server is enough to simulate many: each store probes the server separately, even if
+                // other stores list the same host.
                 List<String> all = IntStream.range(0, hosts)
                         .mapToObj(store ->
                                 StoresJson.store(StoresJson.NAME + store, "", StoresJson.addresses(postgres.servers())))

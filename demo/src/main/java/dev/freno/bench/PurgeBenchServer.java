@@ -61,7 +61,8 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     private static PurgeBenchServer mariaDb(int megabytes) throws SQLException {
         LabCluster cluster = LabCluster.start(
                 LabConfig.of(0).with("innodb-buffer-pool-size", megabytes + "M").with("innodb-log-file-size", "1G"));
-        // The heartbeat reads rows too, which would distort the count of rows read.
+        // Pause the heartbeat writer, whose UPDATEs also read rows and would distort the count of rows that the purge
+        // reads.
         cluster.heartbeat().pause();
         return new MySql("MariaDB", cluster.primary(), cluster);
     }
@@ -76,9 +77,11 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
         PostgresCluster cluster = PostgresCluster.start(LabConfig.of(0)
                 .with("shared_buffers", megabytes + "MB")
                 .with("max_wal_size", "8GB")
-                // Without full-page writes, the WAL grows evenly with each deleted row.
+                // Turn off full-page writes, so that the WAL grows evenly with each deleted row and can measure a
+                // purge's progress.
                 .with("full_page_writes", "off")
-                // Autovacuum would run during only some of the jobs, and distort the comparison.
+                // Turn off autovacuum, which would run during only some of the measured purges and distort the
+                // comparison.
                 .with("autovacuum", "off"));
         cluster.primary()
                 .execute(
@@ -101,10 +104,16 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
     /** Waits until InnoDB's purge or VACUUM has removed the deleted rows, and updates the table's statistics. */
     abstract void cleanUpDeletedRows() throws SQLException;
 
-    /** Returns the server's count of rows and index entries read in all tables. Open sessions may be missing. */
+    /**
+     * Returns how many rows and index entries the database server has read in all tables. Reads by sessions that are
+     * still open may not be included yet.
+     */
     abstract long rowsRead() throws SQLException;
 
-    /** Returns a query whose last column is a counter that grows by about the same amount with each deleted row. */
+    /**
+     * Returns a query that measures a purge's progress. Its last column, such as {@code Handler_delete} or the WAL
+     * position, grows by about the same amount with each deleted row.
+     */
     abstract String progressQuery();
 
     /** Returns the DELETE statement for one chunk of a typical hand-written purge loop, with ORDER BY and LIMIT. */
@@ -225,7 +234,10 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
 
     /** The purge benchmark's SQL for MySQL and MariaDB. */
     private static final class MySql extends PurgeBenchServer {
-        /** InnoDB's purge counts as finished at this history list length, because the length may never reach 0. */
+        /**
+         * InnoDB's purge of deleted rows counts as finished once the history list length has fallen to this value,
+         * because the length may never reach 0.
+         */
         private static final int CLEAN_ENTRIES = 100;
 
         private final boolean isMariaDb;
@@ -356,7 +368,10 @@ abstract sealed class PurgeBenchServer implements AutoCloseable {
             execute("vacuum analyze orders", "checkpoint");
         }
 
-        /** Waits for other sessions to end first, because PostgreSQL may add a session's statistics only at its end. */
+        /**
+         * Returns the number of rows and index entries that PostgreSQL has read. Waits for other sessions to end first,
+         * because PostgreSQL may publish a session's statistics only when the session ends.
+         */
         @Override
         long rowsRead() throws SQLException {
             Eventually.eventually(

@@ -35,7 +35,7 @@ final class PurgeProgressSampler implements AutoCloseable {
                 Thread.sleep(INTERVAL);
             }
         } catch (InterruptedException ended) {
-            // close() has interrupted the sampling thread.
+            // The purge is over, and close() has interrupted this thread to end the sampling.
         } catch (SQLException lost) {
             // An interrupt during a query closes the connection, so an SQLException is expected after close().
             if (!Thread.currentThread().isInterrupted()) {
@@ -49,8 +49,8 @@ final class PurgeProgressSampler implements AutoCloseable {
     }
 
     /**
-     * Returns the time for the last third of the purge divided by the time for the second third, or 0 if the purge was
-     * too fast to be sampled.
+     * Returns how much the purge slowed down towards its end: the time for the last third of the rows divided by the
+     * time for the second third. Returns 0 if the purge was too fast to be sampled.
      */
     synchronized double slowdown() {
         long firstThird = nanosAtFraction(1 / 3.0);

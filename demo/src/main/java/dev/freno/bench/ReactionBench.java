@@ -23,9 +23,10 @@ import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 
 /**
- * Measures how quickly checks react when the default lag metric crosses the threshold, in both directions. The
- * benchmark stops the replica's SQL thread, so the lag crosses the threshold one threshold after the commit of the
- * first unapplied heartbeat. Client, node and databases run on one machine, and therefore share one clock.
+ * Measures how quickly checks change from allowed to refused when the replication lag exceeds the threshold, and back
+ * when the lag falls below it. The benchmark stops the replica's SQL thread, so with a threshold of 0.5 s, the lag
+ * crosses the threshold 0.5 s after the commit of the first unapplied heartbeat. Client, freno and databases run on one
+ * machine, and therefore share one clock.
  */
 @Command(
         name = "reaction",
@@ -62,8 +63,8 @@ final class ReactionBench extends Bench.RepeatedBench {
                         "a heartbeat that the replica lacks",
                         Eventually.LIMIT,
                         () -> truth.missingSinceNanos(replica),
-                        // Ignore a heartbeat that is missing only briefly: the replica may have applied it just before
-                        // stopping.
+                        // Wait until the same heartbeat has been missing on the replica for 100 ms. A heartbeat that
+                        // was missing only briefly may still have been applied just before the SQL thread stopped.
                         since -> since < System.nanoTime() - STOPPED_NANOS);
                 reactions.add((awaitStatus(429, client) - missingSinceNanos) / 1e6 - THRESHOLD_SECONDS * 1e3);
                 sleepRandomly();
@@ -77,12 +78,14 @@ final class ReactionBench extends Bench.RepeatedBench {
         out.println("first heartbeat below the threshold to the first 200:      " + new Percentiles(recoveries));
     }
 
-    /** Sleeps for a random time, so that the next step is not synchronized with the probe interval. */
+    /** Sleeps for a random time, so that stopping or starting replication is not synchronized with freno's probes. */
     private static void sleepRandomly() {
         LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(100_000_000, 300_000_000));
     }
 
-    /** Sends a check every millisecond until the given HTTP status arrives, and returns that {@code nanoTime}. */
+    /**
+     * Sends a check every millisecond until freno returns the given HTTP status, and returns the time of that response.
+     */
     private static long awaitStatus(int status, NodeClient client) {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         TimedAnswer answer = client.get(StoresJson.CHECK);
@@ -96,7 +99,10 @@ final class ReactionBench extends Bench.RepeatedBench {
         return answer.endNanos();
     }
 
-    /** Polls the replica until its lag is within the threshold, and returns that {@code nanoTime}, to about 1 ms. */
+    /**
+     * Polls the replica until its lag is within the threshold, and returns the {@link System#nanoTime()} at which that
+     * happened, accurate to about 1 ms.
+     */
     private static long awaitCaughtUp(PreparedStatement lag) throws SQLException {
         while (true) {
             long sent = System.nanoTime();

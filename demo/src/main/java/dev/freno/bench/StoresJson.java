@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Builds the JSON under the key {@code Stores} of a freno configuration. A parameter {@code keys} holds additional JSON
- * members, each followed by a comma.
+ * Builds the JSON under the key {@code Stores} of a freno configuration, for benchmarks. In all methods, the parameter
+ * {@code keys} holds additional settings as JSON text with a trailing comma, such as {@code "Foresight": true,}.
  */
 public final class StoresJson {
     /** The name of the store that most benchmarks check. */
@@ -17,7 +17,10 @@ public final class StoresJson {
     /** The HTTP path of a check on the benchmarks' default store. */
     public static final String CHECK = "/check/bench/mysql/" + NAME;
 
-    /** Configuration keys that make the age of the heartbeat row the metric. Another freno ignores unknown keys. */
+    /**
+     * Configuration keys that make freno measure lag as the age of the heartbeat row. They also work with another freno
+     * implementation that a benchmark compares with, which ignores the keys that it does not have.
+     */
     public static final String HEARTBEATS = "\"MetricQuery\": \"" + Heartbeat.LAG_QUERY + "\", \"MetricIsAge\": true, ";
 
     private StoresJson() {}
@@ -40,7 +43,10 @@ public final class StoresJson {
                         name, keys, hosts.stream().map(host -> '"' + host + '"').collect(Collectors.joining(", ")));
     }
 
-    /** Returns the configuration of one database type whose only store is {@link #NAME}, with the given servers. */
+    /**
+     * Returns the JSON configuration of one database type, such as MySQL, with the benchmarks' default store as its
+     * only store and the given servers as that store's hosts.
+     */
     public static String alone(String kind, LabUser user, String keys, List<? extends DatabaseServer> servers) {
         return of(kind, user, keys, List.of(store(NAME, "", addresses(servers))));
     }

@@ -32,16 +32,16 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures the latency of an application's short transactions while a bulk job changes rows on the same primary. Each
- * round runs every pacing strategy, and a baseline without a job, in random order. The results show whether a metric
- * that counts busy sessions would be useful.
+ * round runs the job with every way of throttling (such as fixed sleeps or freno checks), and a baseline without a job,
+ * in random order. The results show whether a metric that counts busy sessions would be useful.
  */
 @Command(
         name = "users",
         description = "How long the users of a primary wait while a bulk job runs, by how the job is paced.")
 final class UsersBench extends Bench.RepeatedBench {
     /**
-     * The users' default transaction rate, as a fraction of the server's capacity. Twice this rate plus the bulk job
-     * just overloads two processors.
+     * The default transaction rate of the simulated application users, as a fraction of the database server's maximum
+     * throughput. Twice this rate plus the bulk job just overloads two processors.
      */
     private static final double SHARE = 0.25;
 
@@ -149,7 +149,7 @@ final class UsersBench extends Bench.RepeatedBench {
 
     private Results compare(LoadScenario scene, Experiment experiment, List<Pacing> pacings)
             throws InterruptedException, ExecutionException, SQLException, IOException {
-        // Measuring the maximum throughput also warms up the server.
+        // Measure the database server's maximum throughput first, which also warms up the server.
         double capacity = experiment.capacity(trials);
         double perSecond = rate.orElse(SHARE * capacity);
         out.printf(

@@ -3,9 +3,10 @@
  * injects faults into them. Helpers that only the server's tests need are in the same package of the server's test
  * sources.
  *
- * <p>Start with {@link dev.freno.lab.LabCluster}. For example, {@code LabCluster.start(LabConfig.of(2))} starts a
- * MariaDB primary with two replicas, {@code stallReplica(0)} runs {@code STOP SLAVE SQL_THREAD} on the first replica so
- * that its lag grows, and {@code heal(0)} lets that replica catch up.
+ * <p>Start with {@link dev.freno.lab.LabCluster}. For example,
+ * {@code MariaDbCluster.start(TestClusterConfig.ofReplicas(2))} starts a MariaDB primary with two replicas,
+ * {@code stopReplicaSqlThread(0)} runs {@code STOP SLAVE SQL_THREAD} on the first replica so that its lag grows, and
+ * {@code repairReplica(0)} lets that replica catch up.
  *
  * <p>{@link dev.freno.lab.SharedLab} holds one cluster for all tests of a JVM. {@link dev.freno.lab.PostgresCluster} is
  * the equivalent for PostgreSQL, and {@link dev.freno.lab.PostgresReader} consumes its logical replication slots.

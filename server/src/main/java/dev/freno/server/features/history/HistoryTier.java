@@ -145,7 +145,7 @@ final class HistoryTier {
         }
     }
 
-    /** Returns the start time of the newest history file, or {@code otherwise} if there are no files. */
+    /** Returns the start time of the newest history file, or {@code fallback} if there are no files. */
     long newestBlockStart(long otherwise) {
         List<Long> ids = storedBlockIds();
         return ids.isEmpty() ? otherwise : ids.getLast();

@@ -2,15 +2,17 @@ package dev.freno.bench.change;
 
 import java.util.Locale;
 
-/** The database accounts that run jobs. None is a superuser. */
+/** The database accounts with which the generated test jobs run. No account is a superuser. */
 enum Account {
-    /** Has all rights in the database, and owns its tables on PostgreSQL. */
+    /** An account with all privileges on the database, which also owns the tables on PostgreSQL. */
     OWNER,
     /** An account with read and write privileges on individual tables, which may also create {@code freno_jobs}. */
     COLLEAGUE,
     /** An account with read and write privileges on individual tables, which may not create {@code freno_jobs}. */
     GUEST,
-    /** Like {@link #COLLEAGUE}, for the second tenant of a table with row level security. */
+    /**
+     * An account with the privileges of {@link #COLLEAGUE}, for the second tenant of a table with row-level security.
+     */
     NEIGHBOUR;
 
     String userName() {

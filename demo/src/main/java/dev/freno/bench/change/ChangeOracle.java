@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs generated jobs on a database server of its own, and counts their outcomes. For one thread. */
+/**
+ * A randomized test of {@code freno change}: runs generated jobs on a private database server, verifies their effects,
+ * and counts the outcomes. Not thread-safe.
+ */
 public final class ChangeOracle implements AutoCloseable {
     /**
      * The minimum fraction of generated jobs that must change rows and finish. Below it, the test proves too little.
@@ -31,14 +34,14 @@ public final class ChangeOracle implements AutoCloseable {
     private int executed;
 
     /**
-     * The result of one job.
+     * The result of testing one generated job.
      *
-     * @param story the job, its steps, and the events between them
+     * @param story a log of the job, its steps, and the events between the steps
      */
     public record Result(boolean isViolation, String story) {}
 
     /**
-     * Starts the server, which takes some seconds.
+     * Starts the database server for the test, which takes a few seconds.
      *
      * @param mySqlRoot the directory in which MySQL is installed; only read for {@link ServerKind#MYSQL}
      */
@@ -96,7 +99,7 @@ public final class ChangeOracle implements AutoCloseable {
         return violatingSeeds.values().stream().mapToInt(List::size).sum();
     }
 
-    /** Whether enough of the jobs were accepted, changed rows, and reached their end. */
+    /** Returns whether enough generated jobs were accepted, changed rows and finished for the test to be meaningful. */
     public boolean hasExecutedEnough() {
         return executed >= LEAST_EXECUTED_SHARE * jobs;
     }

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Writes one job in one of the ways in which a user can give it to {@code freno change}. */
+/**
+ * Generates the {@code freno change} arguments for a test job: as options, as SQL with {@code {chunk}}, or as plain
+ * SQL.
+ */
 record Commands(Dice dice, Schema schema, Action action, Reads reads, String condition, String assignments) {
     static final String NO_ITEMS = "not exists (select 1 from items where items.ordered = orders.n)";
 
@@ -20,7 +23,7 @@ record Commands(Dice dice, Schema schema, Action action, Reads reads, String con
 
     Command generate() {
         boolean hasOptions = action == Action.DELETE || action == Action.UPDATE || action == Action.MOVE;
-        // Only --move-to accepts a move whose condition reads its own table.
+        // A move whose condition reads its own table is accepted only in the form with --move-to, so prefer that form.
         boolean prefersOptions = action == Action.MOVE && reads == Reads.ITS_OWN_TABLE && !dice.oneIn(4);
         if (hasOptions && (dice.oneIn(3) || prefersOptions)) {
             return accepted(options());
@@ -28,10 +31,12 @@ record Commands(Dice dice, Schema schema, Action action, Reads reads, String con
         if (action == Action.DELETE_WITH_ITEMS && schema.allowsChildrenFirst() && !dice.oneIn(4)) {
             return accepted(List.of("--delete-from", "orders", "--where", condition, "--children-first"));
         }
-        // As two jobs, the second would fail at an item that another session has added in between.
+        // Deleting items and then orders as two separate jobs would violate the foreign key if another session inserts
+        // an item in between.
         boolean needsOneTransaction =
                 action == Action.DELETE_WITH_ITEMS && schema.items() == Schema.ForeignKey.RESTRICT;
-        // A pasted statement that selects its rows with a LIMIT is refused as the body of a loop.
+        // Plain SQL that selects its rows with a LIMIT is refused as the body of a batching loop, so prefer the {chunk}
+        // form.
         if (needsOneTransaction || dice.oneIn(3) || (condition.contains(" limit ") && !dice.oneIn(4))) {
             List<String> statements = statements(" where (" + validCondition() + ") and {chunk}");
             return accepted(action == Action.COPY ? List.of("--table", "orders", statements.getFirst()) : statements);
@@ -52,7 +57,7 @@ record Commands(Dice dice, Schema schema, Action action, Reads reads, String con
                 : List.of("--delete-from", "orders", "--where", condition);
     }
 
-    /** MySQL accepts a subquery on the table that a statement changes only inside a derived table. */
+    /** Wraps a condition that reads the job's own table in a derived table, because MySQL rejects it otherwise. */
     private String validCondition() {
         return reads == Reads.ITS_OWN_TABLE && schema.server() == ServerKind.MYSQL
                 ? "n in (select n from (select n from orders where " + condition + ") found)"
@@ -98,7 +103,7 @@ record Commands(Dice dice, Schema schema, Action action, Reads reads, String con
         return accepted(List.of(settings + String.join("; /* next; */ ", statements(" where " + where)) + ";"));
     }
 
-    /** The job as a statement with a join; empty if its condition has no such form. */
+    /** Writes the test job as a statement with a join; empty if the job's condition has no equivalent join. */
     private String join() {
         Matcher byRegion = BY_REGION.matcher(condition);
         if (byRegion.matches()) {

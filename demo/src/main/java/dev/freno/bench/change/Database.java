@@ -23,7 +23,9 @@ final class Database implements AutoCloseable {
     private final String name;
     private final Connection connection;
 
-    /** The schema of the existing tables, kept so that they are recreated only if the next test case needs others. */
+    /**
+     * The schema of the existing tables. The tables are recreated only if the next test case has a different schema.
+     */
     private @Nullable Schema installed;
 
     private int installations;
@@ -47,7 +49,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** Resets the database to the empty tables of this schema, and removes all that earlier jobs have stored. */
+    /** Resets the database to the empty tables of this schema, and drops the checkpoint tables of earlier jobs. */
     void reset(Schema schema) throws SQLException {
         if (!schema.equals(installed)) {
             install(schema);
@@ -79,7 +81,8 @@ final class Database implements AutoCloseable {
                     "grant select, insert, update, delete on all tables in schema public to " + writers,
                     "reset role"));
             if (++installations % INSTALLATIONS_PER_VACUUM == 0) {
-                execute(connection, "vacuum"); // dead rows in the catalog would slow down each later case
+                // Dead rows in PostgreSQL's catalog would slow down all later test cases.
+                execute(connection, "vacuum");
             }
         } else {
             execute(List.of("drop database " + name, "create database " + name, "use " + name));
@@ -118,7 +121,7 @@ final class Database implements AutoCloseable {
         execute(connection, "set foreign_key_checks = 1");
     }
 
-    /** Updates the statistics, so that the plan of a job does not depend on the case before. */
+    /** Updates the table statistics, so that a job's query plan does not depend on the previous test case. */
     void analyze() throws SQLException {
         execute(connection, isPostgres ? "analyze orders" : "analyze table orders");
     }
@@ -131,7 +134,10 @@ final class Database implements AutoCloseable {
         return sql;
     }
 
-    /** Writes all rows of {@code orders} into new files. Returns the statement that it has executed. */
+    /**
+     * Rebuilds the table {@code orders} with {@code VACUUM FULL} or {@code OPTIMIZE TABLE}, and returns the executed
+     * statement.
+     */
     String rewriteOrders() throws SQLException {
         String sql = isPostgres ? "vacuum full orders" : "optimize table orders";
         execute(connection, sql);
@@ -151,7 +157,7 @@ final class Database implements AutoCloseable {
                 byNumber("n", rows("select n from orders where " + condition)).keySet());
     }
 
-    /** The rows of all tables that freno has created, each as one text. */
+    /** Returns the rows of freno's own checkpoint tables, each formatted as one string. */
     Set<String> checkpointRows() throws SQLException {
         Set<String> texts = new HashSet<>();
         for (String table : checkpointTables()) {

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of {@code freno change}, step by step. It drives the engine as the command does, but without pauses, a
- * throttler or output, and with chunks of a fixed size.
+ * Simulates one run of {@code freno change}, step by step. Calls the same classes as the real command, but with a fixed
+ * chunk size, and without pauses, throttling or output.
  */
 final class EngineRun implements AutoCloseable {
     /** The number of consecutive failures that {@code freno change} tolerates. */
@@ -47,7 +47,11 @@ final class EngineRun implements AutoCloseable {
 
     private record CheckedScript(List<Script.Job> jobs, ScriptRun run) {}
 
-    /** @param typedNanos when the command was typed, by {@link System#nanoTime} */
+    /**
+     * Creates a simulated run of {@code freno change} with the given command-line arguments.
+     *
+     * @param typedNanos when the user started the command, by {@link System#nanoTime}
+     */
     EngineRun(List<String> arguments, String name, long typedNanos, int chunkRows, FaultyNetwork network) {
         this.input = task(arguments);
         this.deletesChildrenFirst = arguments.contains("--children-first");
@@ -84,7 +88,8 @@ final class EngineRun implements AutoCloseable {
                 case Step.Failed(SqlFailure failure) -> retry(failure);
             };
         } catch (SQLException failure) {
-            return retry(SqlFailure.of(failure)); // the command ends here, and the user runs it again
+            // The real command would exit here. Retrying simulates a user who runs the command again.
+            return retry(SqlFailure.of(failure));
         } catch (Refusal refusal) {
             return new Progress.Refused(String.valueOf(refusal.getMessage()), refusal.advice());
         } catch (NumberFormatException crash) {

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one run of a job, which are lost at an exact statement or commit. The server then rolls back the
- * open transaction, and each further use of the connection fails as it does in a JDBC driver.
+ * Provides a test job's database connections, and simulates their loss at a chosen statement or commit. The server then
+ * rolls back the open transaction, and any further use of the connection fails as in a JDBC driver.
  */
 final class FaultyNetwork implements AutoCloseable {
     private final OracleServer server;
@@ -28,13 +28,17 @@ final class FaultyNetwork implements AutoCloseable {
     enum Fault {
         /** The connection is lost before the next COMMIT reaches the server. */
         BEFORE_COMMIT,
-        /** The server commits, but its answer is lost. */
+        /** The server commits, but the connection is lost before the job receives the response. */
         AFTER_COMMIT,
-        /** The server executes a statement, but its answer is lost. */
+        /** The server executes a statement, but the connection is lost before the job receives the response. */
         AFTER_STATEMENT
     }
 
-    /** @param settings statements that are executed in each new session */
+    /**
+     * Creates the source of connections for one run of a test job.
+     *
+     * @param settings SQL statements to execute on each new connection
+     */
     FaultyNetwork(OracleServer server, Account account, List<String> settings) {
         this.server = server;
         this.account = account;
@@ -53,7 +57,7 @@ final class FaultyNetwork implements AutoCloseable {
     /**
      * Schedules the loss of the job's connection.
      *
-     * @param statements how many statements succeed before an {@link Fault#AFTER_STATEMENT}
+     * @param statements the number of statements that succeed before an {@link Fault#AFTER_STATEMENT} fault
      */
     void plan(Fault fault, int statements) {
         planned = fault;
@@ -64,7 +68,7 @@ final class FaultyNetwork implements AutoCloseable {
         planned = null;
     }
 
-    /** How many connections have been lost so far. */
+    /** Returns the number of simulated connection losses so far. */
     int faults() {
         return faults;
     }

@@ -5,12 +5,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A job on the table {@code orders}, and the events that disturb it.
+ * One generated test case: a job on the table {@code orders}, and the events that disturb the job.
  *
- * @param condition selects the orders that the job is meant to change; the command may express it differently
+ * @param condition selects the orders that the job should change; the command may express the condition differently
  * @param assignments the {@code SET} clause of an update; empty for other jobs
- * @param rows how many orders there are at first
- * @param hasLongKeys whether the keys of all orders together are too large for one transaction
+ * @param rows the initial number of orders
+ * @param hasLongKeys whether the keys are so long that the key list does not fit into one transaction
  */
 record JobCase(
         Schema schema,
@@ -26,20 +26,20 @@ record JobCase(
         boolean hasLongKeys) {
 
     /**
-     * The command line of {@code freno change}, without the database.
+     * The arguments of {@code freno change} for a test job, without the database URL.
      *
-     * @param needsAdvice whether a guard refuses the command, and advises one that does the job
+     * @param needsAdvice whether freno is expected to refuse the command, and to suggest a command that does the job
      */
     record Command(List<String> arguments, boolean needsAdvice) {}
 
     enum Action {
         DELETE,
         UPDATE,
-        /** Copies orders to {@code old_orders}, and deletes them. */
+        /** The job copies the matching orders to {@code old_orders}, and deletes them from {@code orders}. */
         MOVE,
-        /** Only copies orders to {@code old_orders}. */
+        /** The job copies the matching orders to {@code old_orders}, without deleting them. */
         COPY,
-        /** Deletes the items of the orders, and then the orders. */
+        /** The job deletes the matching orders' child rows in {@code items}, and then the orders. */
         DELETE_WITH_ITEMS
     }
 
@@ -49,7 +49,10 @@ record JobCase(
         AN_INDEX,
         OTHER_TABLES,
         ITS_OWN_TABLE,
-        /** The condition depends on a random number, so any row may be changed, and no row has to be. */
+        /**
+         * The condition depends on a random number, so the job may change any row, and need not change a particular
+         * row.
+         */
         CHANCE
     }
 
@@ -66,8 +69,8 @@ record JobCase(
     }
 
     /**
-     * Whether the job's own changes can alter the result of the condition for another row. A job has to assume that for
-     * a stored function.
+     * Returns whether the job's own changes can affect whether another row matches the condition. A condition that
+     * calls a stored function counts too, because a job must assume that the function reads the changed rows.
      */
     boolean mayReadWhatItChanges() {
         boolean changesItems = action == Action.DELETE_WITH_ITEMS
@@ -81,7 +84,7 @@ record JobCase(
                 || (changesFollows && condition.contains("follows"));
     }
 
-    /** Whether the job cannot be done completely without losing rows or values, so that it may fail halfway. */
+    /** Returns whether the job is allowed to stop halfway, because finishing could lose rows or values. */
     boolean mayFail() {
         return reads == Reads.CHANCE
                 || (deletes() && schema.keepsRows())
@@ -89,8 +92,9 @@ record JobCase(
     }
 
     /**
-     * The plain statements for the orders that match. The orders are listed because MySQL's own result depends on the
-     * order of the rows if a cascade or a function interferes with the condition.
+     * Returns ordinary SQL statements that produce the job's expected result. The statements list the matching orders
+     * explicitly, because with the original condition, MySQL's result depends on the row order if a cascade or a
+     * function affects the condition.
      */
     List<String> plainStatements(Set<Integer> matching) {
         String listed = matching.stream().map(n -> ", " + n).collect(Collectors.joining("", " in (-1", ")"));

@@ -8,7 +8,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Generates the case of a seed. {@link Dice#line} fills the {@code ~} and {@code ?} of the templates with numbers. */
+/**
+ * Generates a test case from a seed. The {@code ~} and {@code ?} in the SQL templates are replaced by random numbers.
+ */
 final class JobCases {
     /** This many consecutive seeds share a schema, because creating the tables costs more than running a job. */
     private static final int SEEDS_PER_SCHEMA = 5;
@@ -63,7 +65,7 @@ final class JobCases {
             follows in (select n from orders where state = 'old')
             """;
 
-    /** Most of 1,200 orders match, and no index is needed to find them quickly. */
+    /** Conditions that read the job's own table, match most of its 1,200 orders, and are fast without an index. */
     private static final String LARGE_CONDITIONS = """
             total < (select avg(total) + 40 from orders)
             n in (select n from (select n from orders order by created, n limit 11~) oldest)
@@ -120,7 +122,7 @@ final class JobCases {
 
     private Action action() {
         if (schema.key() == Schema.Key.NONE && !dice.oneIn(10)) {
-            // Most other kinds of job need a table with a unique key.
+            // The table has no unique key, so generate a delete or a move; most other kinds of job need a key.
             return dice.oneIn(3) ? Action.MOVE : Action.DELETE;
         }
         if (schema.allowsChildrenFirst() && dice.oneIn(4)) {
@@ -129,11 +131,11 @@ final class JobCases {
         if (schema.quirk() == Quirk.NARROW_ARCHIVE || schema.quirk() == Quirk.GENERATED_COLUMN || schema.keepsRows()) {
             return dice.pick(List.of(Action.MOVE, Action.MOVE, Action.DELETE, Action.UPDATE));
         }
-        // A cascade into an order that has items would make the plain statement fail.
+        // Avoid deletes: a cascade to an order that has items would violate the items' foreign key, even without freno.
         if (schema.items() == ForeignKey.RESTRICT && schema.follows() == ForeignKey.CASCADE) {
             return dice.oneIn(4) ? Action.COPY : Action.UPDATE;
         }
-        // A move that cascades has to be refused, so it is tried less often.
+        // freno must refuse a move whose delete cascades, so generate moves less often for such schemas.
         boolean cascades = schema.items() == ForeignKey.CASCADE || schema.follows() != ForeignKey.NONE;
         if (dice.oneIn(cascades ? 8 : 3)) {
             return Action.MOVE;
@@ -154,7 +156,8 @@ final class JobCases {
         if (schema.hasIndexes() && dice.oneIn(4)) {
             return Reads.AN_INDEX;
         }
-        // The second of two plain statements would evaluate a condition on its own table against already changed rows.
+        // Avoid conditions on the orders table for jobs with two statements or copies: the second statement would
+        // evaluate the condition against already changed rows.
         boolean allowsOwnTable = action != Action.DELETE_WITH_ITEMS && action != Action.COPY;
         // A table without a key allows no key list, so freno must refuse a condition that reads the job's own table.
         return allowsOwnTable && dice.between(1, schema.key() == Schema.Key.NONE ? 30 : 5) <= 2
@@ -174,8 +177,9 @@ final class JobCases {
     }
 
     /**
-     * MySQL and MariaDB hide the body of a function. A job then has to watch all tables of the database to tell whether
-     * a row still matches. With rights on single tables it cannot, and keeps such rows, as the manual says.
+     * Returns whether the job's account needs privileges on the whole database. MySQL and MariaDB hide a function's
+     * body from other accounts, so the job must watch all tables to verify that a row still matches. With only
+     * table-level privileges, the job cannot do that, and skips such rows.
      */
     private boolean needsRightsOnDatabase(String condition) {
         return !schema.isPostgres() && condition.contains("count_orders");
@@ -188,14 +192,15 @@ final class JobCases {
         if (schema.hasTenants() || schema.quirk() == Quirk.POLICY_KEEPS_ROWS) {
             return Account.COLLEAGUE;
         }
-        // MariaDB hides foreign keys from an account with rights on single tables, so its moves have to be refused.
+        // MariaDB hides foreign keys from accounts with only table-level privileges, so freno must refuse their moves.
+        // Prefer the owner for moves.
         if (action == Action.MOVE && schema.server() == ServerKind.MARIADB && !dice.oneIn(3)) {
             return Account.OWNER;
         }
         return dice.oneIn(10) ? Account.GUEST : dice.oneIn(3) ? Account.COLLEAGUE : Account.OWNER;
     }
 
-    /** Each case has only a few kinds of events, so that a failure shows which of them matter. */
+    /** Picks only a few kinds of events for each test case, so that a failure shows which events caused it. */
     private Set<Event> events(Action action, String condition) {
         Set<Event> events = EnumSet.noneOf(Event.class);
         for (Event event : EnumSet.complementOf(EnumSet.of(Event.ADVICE))) {

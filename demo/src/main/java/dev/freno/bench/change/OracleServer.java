@@ -15,9 +15,9 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * A database server without durability, with the databases {@code shop} and {@code untouched} and a login for each
- * {@link Account}. A session waits one second for a lock, so a job that keeps locks between its steps causes an error
- * instead of a deadlock of the only thread.
+ * The database server for the randomized test of {@code freno change}, with durability turned off. Has the databases
+ * {@code shop} and {@code untouched}, and a login for each {@link Account}. The lock timeout is one second, so a job
+ * that holds locks between its steps causes an error instead of blocking the single test thread forever.
  */
 final class OracleServer implements AutoCloseable {
     private static final String ADMINISTRATOR = "administrator";
@@ -49,7 +49,11 @@ final class OracleServer implements AutoCloseable {
         }
     }
 
-    /** @param mySqlRoot the directory in which MySQL is installed; only read for {@link ServerKind#MYSQL} */
+    /**
+     * Starts a database server of the given kind, and creates the test databases and accounts.
+     *
+     * @param mySqlRoot the directory in which MySQL is installed; only read for {@link ServerKind#MYSQL}
+     */
     static OracleServer start(ServerKind kind, Path mySqlRoot) throws SQLException {
         return switch (kind) {
             case POSTGRESQL -> {
@@ -120,23 +124,25 @@ final class OracleServer implements AutoCloseable {
         return DriverManager.getConnection(url.formatted(server.address(), database), user, "");
     }
 
-    /** The database in which jobs run. */
+    /** Returns the database {@code shop}, in which the tested jobs run. */
     Database shop() {
         return shop;
     }
 
-    /** The database that gets the writes of other sessions, but not those of the job. */
+    /** Returns the control database, which receives the writes of other sessions, but not the job's changes. */
     Database untouched() {
         return untouched;
     }
 
-    /** A session in {@code shop} with default settings. The caller passes it to {@link #release} afterwards. */
+    /**
+     * Returns a connection to the database {@code shop} with default settings. Pass it to {@link #release} after use.
+     */
     Connection acquire(Account account) throws SQLException {
         Connection reused = idleConnections(account).poll();
         return reused != null ? reused : connect(account.userName(), "shop");
     }
 
-    /** Ends the session's transaction, and releases its locks, before it returns. */
+    /** Takes back a connection. The connection's transaction and locks are released before this method returns. */
     void release(Account account, Connection connection) throws SQLException {
         if (!connection.getAutoCommit()) {
             connection.rollback();

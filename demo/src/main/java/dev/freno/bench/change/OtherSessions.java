@@ -3,7 +3,7 @@ package dev.freno.bench.change;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Generates the writes of an application. They aim at the rows and columns on which the job's condition depends. */
+/** Generates concurrent application writes, aimed at the rows and columns that the job's condition depends on. */
 final class OtherSessions {
     private static final List<String> COLUMNS = List.of("customer", "shop", "created", "total", "state", "mail");
 
@@ -36,7 +36,10 @@ final class OtherSessions {
         };
     }
 
-    /** Updates a column of the primary key {@code (stage, id)}, which moves a row past a job's position. */
+    /**
+     * Generates an update of {@code stage} in the primary key {@code (stage, id)}, which can move a row past a job's
+     * position.
+     */
     String changeKey(Snapshot now) {
         int n = now.orders().isEmpty() ? 0 : order(now).number("n");
         return "update orders set stage = '" + rows.value("stage") + "' where n = " + n;
@@ -45,7 +48,7 @@ final class OtherSessions {
     private String writeOrders(Snapshot now) {
         Row target = order(now);
         String column = dice.pick(dice.oneIn(5) ? COLUMNS : readColumns);
-        // The value of another order that matches keeps the row matching, but moves it within an index.
+        // Copying the value from another matching order keeps the row matching, but moves the row within an index.
         Row changed = target.with(column, dice.oneIn(2) ? order(now).get(column) : rows.value(column));
         return switch (dice.between(1, 8)) {
             case 1 -> RowGenerator.insertOrders(List.of(rows.order().with("follows", target.get("n"))));

@@ -4,27 +4,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The result of one step of a job, in the terms of a user who watches the command. */
+/** The result of one step of a test job, as a user of {@code freno change} would observe it. */
 sealed interface Progress {
     /** The job has not finished: another step follows, which may be a retry. */
     record Running(String description) implements Progress {}
 
     /**
-     * The command has printed its last line. Its exit status is 0 unless it has kept rows.
+     * The command has finished. Its exit status is 0 unless the job has skipped rows.
      *
-     * @param counts the changed rows by table; empty if the command only reports that another run has done the job
-     * @param keptRowsStatement the advised statement that changes the kept rows all the same
+     * @param counts the number of changed rows by table; empty if the command only reports that another run did the job
+     * @param keptRowsStatement the suggested SQL with which the user can change the skipped rows anyway
      */
     record Finished(Optional<Map<String, Long>> counts, long keptRows, Optional<String> keptRowsStatement)
             implements Progress {}
 
     /**
-     * The command has ended with status 1 and a message of its own.
+     * The command has exited with status 1 and one of freno's own error messages.
      *
-     * @param advice the arguments of the command that it has printed to run instead; empty if there is none
+     * @param advice the arguments of the suggested replacement command; empty if there is no suggestion
      */
     record Refused(String message, List<String> advice) implements Progress {}
 
-    /** The command has ended with an error of the database, or has crashed. */
+    /** The command has ended with a database error, or has crashed. */
     record Failed(String message) implements Progress {}
 }

@@ -2,25 +2,25 @@ package dev.freno.bench.change;
 
 /** The guarantees of {@code freno change}. */
 enum Property {
-    /** If no other session writes, all tables end up as after the plain statements. */
+    /** If no other session writes, all tables end up as if the statements had run once, without chunks. */
     SAME_RESULT,
     /** A row is changed only if it matches the condition, or would match had the job itself changed nothing. */
     STILL_MATCHING,
     /** No row is changed twice, and a move copies exactly the rows that it deletes. */
     ONCE,
     /**
-     * Exit status 0 means that each row that matched from start to end was changed. The counts are right, and the
-     * writes of other sessions are no error.
+     * Exit status 0 means that every row that matched throughout the job was changed. The reported row counts are
+     * correct, and concurrent writes do not make the job fail.
      */
     TRUE_REPORT,
-    /** No transaction is larger than a chunk, including those that write the checkpoint. */
+    /** No transaction is larger than a chunk, including the transactions that write the checkpoint. */
     BOUNDED;
 
-    /** Ends a case at the first property that the job breaks. */
+    /** Thrown to end a test case as soon as the job violates one of the guarantees of {@code freno change}. */
     static final class Violation extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        /** The message without its details, by which violations are counted. */
+        /** The violation's message without its details, used to group violations in the summary. */
         final String kind;
 
         private Violation(String kind, Object details) {

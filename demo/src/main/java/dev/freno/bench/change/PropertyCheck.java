@@ -15,14 +15,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Judges the steps of one job by comparing the tables before and after each of them. It relies on nothing that the job
- * reports or stores. Orders are named by their column {@code n}.
+ * Verifies each step of a test job by comparing the tables before and after the step. Does not rely on anything that
+ * the job reports or stores. Orders are identified by their column {@code n}.
  */
 final class PropertyCheck {
-    /** A chunker may estimate where a chunk ends from the density of the keys, and be wrong by this factor. */
+    /** The factor by which a chunk may exceed its size, because chunk boundaries can be estimated from key density. */
     private static final int CHUNK_TOLERANCE = 2;
 
-    /** The smallest chunk of {@code --children-first}, in rows of all tables. */
+    /** The number of parent and child rows that one transaction of {@code --children-first} may always delete. */
     private static final int FAMILY_ROWS = 100;
 
     /** The maximum number of characters that one step may write to, or remove from, freno's checkpoint tables. */
@@ -39,14 +39,14 @@ final class PropertyCheck {
     private Snapshot now;
     private Set<String> checkpointRows = Set.of();
 
-    /** The orders that would match now if the job had changed nothing. */
+    /** The orders that would match the job's condition now if the job had changed nothing. */
     private Set<Integer> wouldMatch;
 
     private final Set<Integer> matchedThroughout = new TreeSet<>();
     private final Set<Integer> wouldHaveMatchedThroughout = new TreeSet<>();
     private final Set<Integer> changed = new HashSet<>();
 
-    /** The rows that one step has changed. */
+    /** The rows that one step of the job has changed: the numbers of the orders, and the count of deleted items. */
     record Changes(Set<Integer> orders, int items) {}
 
     PropertyCheck(JobCase job, OracleServer server) throws SQLException {
@@ -67,7 +67,7 @@ final class PropertyCheck {
         return changed.size();
     }
 
-    /** Reads the tables again after other sessions have written. */
+    /** Rereads the tables after other sessions have written, so that their writes are not attributed to the job. */
     void observeWrites() throws SQLException {
         Snapshot before = now;
         now = shop.snapshot(condition);
@@ -84,7 +84,10 @@ final class PropertyCheck {
         wouldHaveMatchedThroughout.retainAll(wouldMatch);
     }
 
-    /** The rows that match now have to be changed by the next run that exits with 0, unless they stop matching. */
+    /**
+     * Records that the job must change the currently matching rows before it exits with status 0, unless those rows
+     * stop matching.
+     */
     void expectMatchingRows() {
         if (job.reads() != Reads.CHANCE) {
             matchedThroughout.addAll(now.matching());
@@ -92,7 +95,7 @@ final class PropertyCheck {
         }
     }
 
-    /** Checks what the job has done since the tables were last read. */
+    /** Verifies the changes that the job has made since the tables were last read, and returns those changes. */
     Changes checkStep() throws SQLException {
         Snapshot before = now;
         Set<Integer> orders = checkOnce();
@@ -139,14 +142,14 @@ final class PropertyCheck {
         return orders;
     }
 
-    /** Whether an order has other values now, apart from a reference that {@code ON DELETE SET NULL} has cleared. */
+    /** Returns whether an order's values have changed, ignoring a reference cleared by {@code ON DELETE SET NULL}. */
     private boolean isUpdated(Row before, Set<Integer> deleted) {
         Row after = now.orders().get(before.number("n"));
         boolean isCleared = job.schema().follows() == ForeignKey.SET_NULL && deleted.contains(before.number("follows"));
         return after != null && !after.equals(isCleared ? before.with("follows", Row.NULL) : before);
     }
 
-    /** Returns the orders that have been copied, each once and with all its values. */
+    /** Verifies that each newly archived order was copied once and with all its values, and returns those orders. */
     private Set<Integer> checkCopies(Snapshot before) {
         List<Row> added = new ArrayList<>(now.archive());
         before.archive().forEach(added::remove);
@@ -163,7 +166,7 @@ final class PropertyCheck {
         return copied;
     }
 
-    /** Returns how many items have been deleted. */
+    /** Verifies that the step changed only items of matching orders, and returns the number of deleted items. */
     private int checkItems(Snapshot before, Set<Integer> orders, Set<Integer> allowed) {
         Set<Integer> deleted =
                 filter(before.items().keySet(), id -> !now.items().containsKey(id));
@@ -195,7 +198,9 @@ final class PropertyCheck {
         }
     }
 
-    /** The orders of a tenant, or of all if it is empty, that matched from start to end, and have not been changed. */
+    /**
+     * Returns the orders that matched throughout the job but were not changed, for one tenant or, if empty, for all.
+     */
     Set<Integer> missedOrders(String tenant) {
         return filter(
                 now.orders().keySet(),
@@ -212,7 +217,7 @@ final class PropertyCheck {
         }
     }
 
-    /** Runs the plain statements in the untouched database, and compares the tables. */
+    /** Runs the job's SQL without chunks in the control database, and verifies that both databases are then equal. */
     void checkSameResult() throws SQLException {
         untouched.execute(job.plainStatements(wouldMatch));
         Snapshot plain = untouched.snapshot("false");

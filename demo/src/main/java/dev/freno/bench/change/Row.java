@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** The values of a row as texts, by the names of their columns. SQL's NULL is the text {@code null}. */
+/** One table row, as text values by column name. SQL's NULL is represented by the text {@code null}. */
 record Row(Map<String, String> values) {
     static final String NULL = "null";
 
@@ -17,7 +17,7 @@ record Row(Map<String, String> values) {
         return get(column).equals(NULL) ? -1 : Integer.parseInt(get(column));
     }
 
-    /** The value as an SQL literal. */
+    /** Returns the value of a column as an SQL literal. */
     String literal(String column) {
         return get(column).equals(NULL) ? NULL : "'" + get(column) + "'";
     }

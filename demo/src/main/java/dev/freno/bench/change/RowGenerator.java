@@ -8,14 +8,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Generates the rows of one case. No two orders get the same {@code n}, even after a {@code TRUNCATE}. */
+/**
+ * Generates the table rows of one test case. Each order gets a unique number {@code n}, even after a {@code TRUNCATE}.
+ */
 final class RowGenerator {
     static final int SHOPS = 8;
 
     private static final LocalDate FIRST_DAY = LocalDate.of(2020, 1, 1);
     private static final int DAYS = 900;
 
-    /** A prime that is larger than any table, by which the keys are shuffled. */
+    /** The modulus with which the keys are shuffled: a prime that is larger than the row count of any test table. */
     private static final int KEYS = 2_003;
 
     /** An order with this many items does not fit into one transaction of {@code --children-first}. */
@@ -27,7 +29,10 @@ final class RowGenerator {
     private int lastOrder;
     private int lastItem;
 
-    /** The {@code n} of the last order before the newest load, so that each load has the same keys. */
+    /**
+     * The number {@code n} of the last order before the latest reload. Keys count from here, so each load has the same
+     * keys.
+     */
     private int loadedAfter;
 
     RowGenerator(Dice dice, JobCase job) {
@@ -45,7 +50,7 @@ final class RowGenerator {
         return "(" + id + ", " + dice.between(1, 5) + ", " + dice.between(0, 99) + ")";
     }
 
-    /** The statements that fill the empty tables {@code orders} and {@code items}. */
+    /** Returns the {@code INSERT} statements that fill the empty tables {@code orders} and {@code items}. */
     List<String> insertOrdersAndItems() {
         loadedAfter = lastOrder;
         List<Row> orders = new ArrayList<>();
@@ -92,7 +97,7 @@ final class RowGenerator {
         return new Row(values);
     }
 
-    /** A random value for a column of {@code orders}. */
+    /** Returns a random value for a column of the table {@code orders}. */
     String value(String column) {
         if (!column.equals("day") && !column.equals("stage") && dice.oneIn(25)) {
             return Row.NULL;

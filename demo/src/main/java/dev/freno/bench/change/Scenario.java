@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Plays one case: it runs the job step by step, lets events happen in between, and does what the command advises when
- * the job stops. A broken property ends it with a {@link Property.Violation}.
+ * Executes one test case: runs the job step by step, injects events between the steps, and follows the command's advice
+ * when the job stops. Throws a {@link Property.Violation} if the job violates a guarantee.
  */
 final class Scenario implements AutoCloseable {
     private static final int MOST_STEPS = 600;
 
-    /** The most events that interrupt a job, so that it can end. Writes of other sessions are not limited. */
+    /** The maximum number of interruptions per job, so that the job can finish. Concurrent writes are not limited. */
     private static final int MOST_INTERRUPTIONS = 4;
 
     private static final String INTEGRITY_VIOLATION = "23";
@@ -38,10 +38,12 @@ final class Scenario implements AutoCloseable {
     private final List<Run> started = new ArrayList<>();
     private final List<Run> running = new ArrayList<>();
 
-    /** Runs of the command that the user has started, but that connect only after all other runs have ended. */
+    /**
+     * Runs of the command that the simulated user has started, but that connect only after all other runs have ended.
+     */
     private final Deque<Run> waiting = new ArrayDeque<>();
 
-    /** How many rows all runs have changed, by tenant and table. */
+    /** The number of rows that all runs of the job have changed, by tenant and table. */
     private final Map<String, Map<String, Long>> totals = new HashMap<>();
 
     private PropertyCheck check;
@@ -54,12 +56,12 @@ final class Scenario implements AutoCloseable {
     private String refusal = "";
     private Optional<String> keptRowsStatement = Optional.empty();
 
-    /** How a job has ended without breaking a property. */
+    /** The ways in which a test job can end without violating a guarantee. */
     enum Outcome {
         /** The job has ended with exit status 0. */
         DONE,
         /**
-         * The job has ended with status 1, because freno could not delete some rows, or verify that they still match.
+         * The job has exited with status 1, because freno could not delete some rows, or verify that they still match.
          */
         KEPT_ROWS,
         /** The job has stopped halfway with status 1, because continuing could have lost or duplicated rows. */
@@ -68,7 +70,7 @@ final class Scenario implements AutoCloseable {
         REFUSED
     }
 
-    /** One process of {@code freno change}. */
+    /** One simulated process of {@code freno change}. */
     private final class Run {
         final int number = started.size() + 1;
         final Account account;
@@ -89,7 +91,7 @@ final class Scenario implements AutoCloseable {
         }
     }
 
-    /** Creates and fills the tables. */
+    /** Prepares a test case by creating and filling its tables. */
     Scenario(OracleServer server, JobCase job, long seed) throws SQLException {
         this.server = server;
         this.job = job;
@@ -123,14 +125,14 @@ final class Scenario implements AutoCloseable {
             server.untouched().deleteAllRows();
             check = fill(server, job, rows);
             othersHaveWritten = false;
-            // The test cannot wait for a night, so the command is dated after the end of the first job instead.
+            // Simulate the next night's run by dating the command an hour after the end of the first job.
             typedNanos = System.nanoTime() + Duration.ofHours(1).toNanos();
             runToEnd(Set.of());
         }
         return outcome;
     }
 
-    /** The steps and events so far, one in each line. */
+    /** Returns the log of the test case's steps and events so far, one per line. */
     List<String> story() {
         return story;
     }
@@ -157,7 +159,7 @@ final class Scenario implements AutoCloseable {
             settings.add("set sql_mode = ''");
         }
         if (job.reads() == JobCase.Reads.AN_INDEX && job.schema().isPostgres()) {
-            settings.add("set enable_seqscan = off"); // as for a large table
+            settings.add("set enable_seqscan = off"); // Make PostgreSQL use the index, as it would for a large table.
         }
         return settings;
     }
@@ -187,7 +189,8 @@ final class Scenario implements AutoCloseable {
             waiting.add(new Run(second, Account.NEIGHBOUR.userName()));
         }
         if (events.contains(Event.LOSE_CONNECTION) && dice.oneIn(3)) {
-            planFault(running.getFirst(), false); // hits the first write, or the checks before it
+            // This fault hits the job's first write, or the checks before that write.
+            planFault(running.getFirst(), false);
         }
         for (int step = 0; !running.isEmpty() || !waiting.isEmpty(); step++) {
             if (step == MOST_STEPS) {
@@ -292,13 +295,17 @@ final class Scenario implements AutoCloseable {
         played.add(event);
     }
 
-    /** A user who has been warned that the job would start over does not run the command again. */
+    /**
+     * Returns whether an event can interrupt this run now. The job is not stopped and resumed if the command has warned
+     * that a restart is unsafe.
+     */
     private boolean canInterrupt(Event event, Run run) {
         return switch (event) {
             case LOSE_CONNECTION, KILL, ALTER_TABLE -> true;
             case STOP, SECOND_RUN -> run.engine.advisesSameCommand();
             case CHANGE_ROLE -> run.engine.advisesSameCommand() && job.account() != Account.GUEST;
-            // After the last chunk, the job is complete, and the same command rightly reports just that.
+            // Reload the table only while rows remain to be changed. After the last chunk, the same command would
+            // correctly report that the job is done.
             case RELOAD ->
                 run.engine.advisesSameCommand()
                         && running.size() == 1
@@ -308,12 +315,16 @@ final class Scenario implements AutoCloseable {
         };
     }
 
-    /** To the job, the statements look like one transaction, since it takes no step between them. */
+    /**
+     * Executes a few writes of another session. The job takes no step between the writes, so they act like one
+     * transaction.
+     */
     private void write(Event event) throws SQLException {
         for (int left = dice.between(1, 3); left > 0; left--) {
             String sql = event == Event.WRITE ? others.write(check.now()) : others.changeKey(check.now());
             try {
-                // The untouched database has all rows that a foreign key could protect, so it is the first to refuse.
+                // Write to the control database first. It still has the rows that the job has deleted, so any foreign
+                // key violation occurs there, before the job's database is changed.
                 server.untouched().execute(List.of(sql));
             } catch (SQLException refused) {
                 if (String.valueOf(refused.getSQLState()).startsWith(INTEGRITY_VIOLATION)) {
@@ -368,7 +379,10 @@ final class Scenario implements AutoCloseable {
         run.network.close();
     }
 
-    /** Checks that an advised command is accepted. Returns whether it does the same job, and has been started. */
+    /**
+     * Verifies that freno accepts the command that it suggested. Returns true if the suggested command does the same
+     * job, and has been started in place of the refused run.
+     */
     private boolean followAdvice(Run refused, List<String> advice) throws SQLException {
         if (advice.isEmpty()) {
             return false;
@@ -390,7 +404,7 @@ final class Scenario implements AutoCloseable {
         return true;
     }
 
-    /** Decides whether the job had a reason to end with an error, and follows its advice. */
+    /** Verifies that a job had a valid reason to end with an error, and follows the advice in the error message. */
     private void judgeError(Run run, String message, boolean isOwnMessage) throws SQLException {
         end(run);
         if (isOwnMessage && played.contains(Event.RELOAD) && EngineRun.advisesAnotherName(message)) {
@@ -403,7 +417,8 @@ final class Scenario implements AutoCloseable {
                 && !hasChangedRows
                 && run.account != job.account()
                 && !job.schema().hasTenants()) {
-            waiting.add(new Run(job.account(), run.tenant)); // another role may be refused, but not the first one
+            // freno may refuse to resume under another account, but the original account must then be able to resume.
+            waiting.add(new Run(job.account(), run.tenant));
             return;
         }
         boolean isFirstOfTenant = started.stream()
@@ -447,10 +462,12 @@ final class Scenario implements AutoCloseable {
         if (!run.engine.hasResumed()) {
             truthful.add(run.ownCounts.getOrDefault(table, 0L));
         }
-        // No server counts the rows that a cascade deletes. Without a checkpoint, a lost commit cannot be counted.
+        // The reported count may be too low: servers do not count rows deleted by a cascade, and without a checkpoint,
+        // a chunk whose commit response was lost is not counted.
         boolean mayBeLower = (job.deletes() && job.schema().follows() == Schema.ForeignKey.CASCADE)
                 || (run.network.faults() > 0 && !run.engine.hasCheckpoint());
-        // The server also counts a row that an idempotent update finds with its new values already.
+        // The reported count may be too high: when an idempotent update is repeated, the server also counts rows that
+        // already have the new values.
         boolean mayBeHigher = job.action() == Action.UPDATE
                 && !job.assignments().contains("times + 1")
                 && (started.size() > 1 || run.network.faults() > 0);
@@ -477,7 +494,8 @@ final class Scenario implements AutoCloseable {
                 if (!othersHaveWritten || !String.valueOf(refused.getSQLState()).startsWith("23")) {
                     throw refused;
                 }
-                return; // another session has given a kept row a child, and the foreign key protects it
+                // Another session has inserted a child row for a skipped row, so the foreign key prevents the delete.
+                return;
             }
             check.checkOnce();
             PropertyCheck.require(check.missedOrders(""), Property.TRUE_REPORT, "missed orders that it did not report");

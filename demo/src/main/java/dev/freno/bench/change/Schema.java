@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The tables of a case. Jobs change {@code orders}, whose column {@code n} identifies a row for the oracle whatever the
- * primary key is, and whose column {@code times} counts how often a job has updated the row.
+ * The tables of a test case. Jobs change the table {@code orders}. Its column {@code n} identifies a row for the test,
+ * whatever the primary key is, and its column {@code times} counts how often a job has updated the row.
  *
  * @param items the foreign key from {@code items.ordered} to {@code orders.n}
- * @param follows the foreign key from {@code orders.follows} to another order
+ * @param follows the self-referencing foreign key from {@code orders.follows} to another order
  */
 record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, boolean hasIndexes, Quirk quirk) {
     static final List<String> TABLES = List.of("shops", "orders", "items", "old_orders");
@@ -20,7 +20,10 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
     enum Key {
         ID(", primary key (id), unique (n)"),
         DAY_AND_ID(", primary key (day, id), unique (n)"),
-        /** A composite primary key, as a table partitioned by state needs. The application updates {@code stage}. */
+        /**
+         * A composite primary key, as in a table partitioned by state. Other sessions update the key column
+         * {@code stage}.
+         */
         STAGE_AND_ID(", primary key (stage, id), unique (n)"),
         CODE(", primary key (code), unique (n)"),
         ONLY_UNIQUE(", unique (n)"),
@@ -50,20 +53,29 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
         }
     }
 
-    /** A property of the tables that a job cannot see in its statement. */
+    /** A special feature of the tables, such as a trigger, that affects a job but is not visible in the job's SQL. */
     enum Quirk {
         NONE,
-        /** Row level security shows each role its own orders. */
+        /** Row-level security lets each role see only its own orders. */
         TENANTS_BY_ROLE,
-        /** Row level security shows one role the orders of the tenant in the setting {@code app.tenant}. */
+        /**
+         * Row-level security shows only the orders of the tenant that is named in the session setting
+         * {@code app.tenant}.
+         */
         TENANTS_BY_SETTING,
-        /** A {@code BEFORE DELETE} trigger silently keeps the orders of one customer. */
+        /** A {@code BEFORE DELETE} trigger silently prevents the deletion of one customer's orders. */
         TRIGGER_KEEPS_ROWS,
-        /** A policy lets the job read the orders of one customer, but not delete them. */
+        /** A row security policy lets the job read the orders of one customer, but not delete them. */
         POLICY_KEEPS_ROWS,
-        /** {@code doubled} is generated in {@code orders}, and an ordinary column in {@code old_orders}. */
+        /**
+         * The column {@code doubled} is a generated column in {@code orders}, but an ordinary column in
+         * {@code old_orders}.
+         */
         GENERATED_COLUMN,
-        /** Some mail addresses do not fit into {@code old_orders}, and MySQL's strict mode is off. */
+        /**
+         * The column {@code mail} of the archive table {@code old_orders} is too short for some values, and MySQL's
+         * strict mode is off.
+         */
         NARROW_ARCHIVE
     }
 
@@ -89,7 +101,10 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
         return quirk == Quirk.TENANTS_BY_ROLE || quirk == Quirk.TENANTS_BY_SETTING;
     }
 
-    /** {@code --children-first} refuses a table that refers to itself. */
+    /**
+     * Returns whether {@code --children-first} can be tested: that option needs child rows, and refuses
+     * self-references.
+     */
     boolean allowsChildrenFirst() {
         return (items == ForeignKey.CASCADE || items == ForeignKey.RESTRICT) && follows == ForeignKey.NONE;
     }
@@ -98,7 +113,7 @@ record Schema(ServerKind server, Key key, ForeignKey items, ForeignKey follows, 
         return quirk == Quirk.TRIGGER_KEEPS_ROWS || quirk == Quirk.POLICY_KEEPS_ROWS;
     }
 
-    /** The statements that create the tables in an empty database. */
+    /** Returns the SQL statements that create the test tables in an empty database. */
     List<String> definitions() {
         String columns = "id int not null, day date not null, stage varchar(9) not null,"
                 + " code varchar(250) not null, n int not null,"

@@ -1,6 +1,6 @@
 package dev.freno.bench.change;
 
-/** The database servers on which jobs are checked. */
+/** The database products against which {@code freno change} is tested. */
 public enum ServerKind {
     MARIADB,
     MYSQL,

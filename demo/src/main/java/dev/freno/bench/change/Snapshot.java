@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The rows of a database between two steps of a job.
+ * The contents of the test tables between two steps of a job.
  *
- * @param orders by their column {@code n}, in ascending order
- * @param items by their {@code id}, in ascending order
+ * @param orders the rows of {@code orders} by their number {@code n}, in ascending order
+ * @param items the rows of {@code items} by their {@code id}, in ascending order
  * @param archive the rows of {@code old_orders}, ordered by {@code n}
- * @param matching the {@code n} of each order for which the job's condition is true
+ * @param matching the numbers of the orders that match the job's condition
  */
 record Snapshot(Map<Integer, Row> orders, Map<Integer, Row> items, List<Row> archive, Set<Integer> matching) {}

@@ -9,16 +9,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Rewrites the other two ways to find rows without a partner as {@code NOT EXISTS}. */
+/** Rewrites the anti-joins {@code LEFT JOIN … IS NULL} and {@code NOT IN (SELECT …)} as {@code NOT EXISTS}. */
 final class AntiJoins {
     private AntiJoins() {}
 
     /**
-     * Rewrites {@code LEFT JOIN p ON … WHERE p.id IS NULL}.
+     * Rewrites {@code LEFT JOIN p ON … WHERE p.id IS NULL} as {@code WHERE NOT EXISTS (SELECT 1 FROM p WHERE …)}.
      *
-     * @param key the quoted columns of the source's key, which are never NULL
-     * @return null if the condition does not demand that the source has no row, or if the statement uses the source
-     *     elsewhere
+     * @param key the quoted key columns of the joined table, which are never NULL
+     * @return null if the join is no anti-join, or if the statement uses the joined table elsewhere
      */
     static @Nullable Template ofLeftJoin(Query query, Source source, List<String> key) {
         Template sql = query.sql;
@@ -53,14 +52,16 @@ final class AntiJoins {
     }
 
     /**
-     * Rewrites {@code x NOT IN (SELECT …)} for PostgreSQL, which would read the whole subquery in each chunk, as
-     * conditions that can use an index. Like {@code NOT IN}, they match no row if the subquery returns a NULL.
+     * Rewrites {@code x NOT IN (SELECT …)} as {@code NOT EXISTS} conditions that can use an index, because PostgreSQL
+     * would otherwise read the whole subquery in each chunk. Like {@code NOT IN}, the new conditions match no row if
+     * the subquery returns a NULL.
      */
     static Query ofNotIn(Query query) {
         Template sql = query.sql;
         Template rewritten = sql;
         List<Span> parts = sql.isPostgres() ? query.conjuncts(query.where + 1, query.tail) : List.of();
-        for (int i = parts.size() - 1; i >= 0; i--) { // from the end, so that earlier positions stay valid
+        // Replace from the end, so that the indexes of earlier tokens stay valid.
+        for (int i = parts.size() - 1; i >= 0; i--) {
             Span part = parts.get(i);
             int not = part.start() + 2 * sql.name(part.start()).size() - 1;
             if (not <= part.start() || !sql.is(not, "NOT") || !sql.is(not + 1, "IN") || !sql.is(not + 3, "SELECT")) {

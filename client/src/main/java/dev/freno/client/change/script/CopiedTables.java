@@ -14,17 +14,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a script that copies rows in one job and deletes them in another. Hours can pass between the two, and a row
- * that begins to match in that time would be deleted without a copy. Confined to a thread.
+ * Detects a script that copies rows in one job and deletes them in a later job. Hours can pass between the two jobs,
+ * and a row that begins to match during that time would be deleted without a copy. Not thread-safe.
  */
 final class CopiedTables {
-    /** For each table that a statement has copied from, the table that it has copied to. */
+    /** Maps the source table of each {@code INSERT … SELECT} in the script so far to its target table. */
     private final Map<String, String> archives = new HashMap<>();
 
-    /** Why a {@code DELETE} is refused, and one that deletes only rows with a copy; null if freno finds none. */
+    /**
+     * The reason why a {@code DELETE} is refused, and a safe replacement that deletes only rows that have a copy. The
+     * replacement is null if freno cannot generate one.
+     */
     record Remedy(String cause, @Nullable String delete) {}
 
-    /** Takes the next statement of the script that is no part of a move. Returns null if it loses no rows. */
+    /**
+     * Checks the script's next statement, unless the statement is part of a move. Returns null if the statement cannot
+     * delete rows without a copy.
+     */
     @Nullable Remedy check(Connection connection, Template statement) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         Query query = StatementSplitter.drivingQuery(statement);
@@ -33,7 +39,8 @@ final class CopiedTables {
         }
         if (query.is("SELECT")) {
             String source = query.sources.get(0).table();
-            // A statement that only collects keys, for the statements after it, is no copy.
+            // An INSERT … SELECT of a single column only collects keys for later statements, so it does not count as a
+            // copy.
             boolean isCopy = !source.isEmpty()
                     && !statement.is(
                             query.verb + 2 * statement.name(query.verb + 1).size(), "FROM");

@@ -24,9 +24,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the database for the plan of one chunk, and warns if each chunk would read a large table from end to end. */
+/** Runs {@code EXPLAIN} for one chunk of a job, and warns if every chunk would scan a large table completely. */
 final class CostCheck {
-    /** To read a smaller table takes about as long as a chunk does anyway. */
+    /** Scans of tables up to this many rows cause no warning, since they take only about as long as a normal chunk. */
     private static final long LARGE_TABLE = 10_000;
 
     private static final int CHUNK_ROWS = 100;
@@ -47,7 +47,11 @@ final class CostCheck {
         this.dialect = Dialect.of(connection);
     }
 
-    /** @param plain the job as a plain statement, if it was not given as one */
+    /**
+     * Returns a warning for each large table that every chunk of the job would scan.
+     *
+     * @param plain the job written as an ordinary SQL statement; null if the user already gave the job in that form
+     */
     List<String> warnings(ChangePlan plan, @Nullable Template plain) throws SQLException {
         TableKey key = plan.key();
         List<Template> joins = plan.statements().stream()
@@ -75,13 +79,17 @@ final class CostCheck {
             }
         } catch (SQLException noPlan) {
             if (noPlan.getErrorCode() != StatementSplitter.HIDDEN_VIEW_IN_MYSQL) {
-                StatementSplitter.throwUnlessFinal(noPlan); // the job itself reports what is wrong with its statement
+                // Ignore a permanent error here, because the job itself will report what is wrong with the statement.
+                StatementSplitter.throwUnlessFinal(noPlan);
             }
         }
         return List.copyOf(warnings);
     }
 
-    /** MySQL refuses a statement that reads its own table in a subquery. The engine selects those rows first. */
+    /**
+     * Converts a MySQL {@code DELETE} or {@code UPDATE} with a subquery on its own table into a {@code SELECT}. MySQL
+     * cannot explain the original statement, and the job also selects the rows first.
+     */
     private static Template asSelect(Template statement) {
         if (statement.isPostgres() || !(statement.is(0, "DELETE") || statement.is(0, "UPDATE"))) {
             return statement;
@@ -94,7 +102,7 @@ final class CostCheck {
                 : statement;
     }
 
-    /** The names or aliases of the large tables that a plan reads whole. */
+    /** Returns the names or aliases of the tables that an {@code EXPLAIN} result scans completely. */
     private List<String> scannedTables(ResultSet steps, boolean isPostgres) throws SQLException {
         List<String> names = new ArrayList<>();
         double planCost = -1;
@@ -104,7 +112,8 @@ final class CostCheck {
                 double stepCost = cost.find() ? Double.parseDouble(cost.group("total")) : 0;
                 planCost = planCost < 0 ? stepCost : planCost;
                 Matcher scan = POSTGRESQL_SCAN.matcher(steps.getString(1));
-                // A scan that costs more than the whole plan ends early, as one for EXISTS does.
+                // Ignore a scan whose cost exceeds the cost of the whole plan: such a scan stops early, as in an EXISTS
+                // subquery.
                 if (scan.find()
                         && stepCost <= planCost
                         && (scan.group("type").equals("Seq") || Long.parseLong(scan.group("rows")) > LARGE_TABLE)) {
@@ -121,7 +130,7 @@ final class CostCheck {
     private void addWarning(Template statement, String name, @Nullable Template plain, Set<String> warnings)
             throws SQLException {
         List<Query> queries = Query.allOf(statement);
-        // PostgreSQL numbers the uses of a table that have no alias, and its partitions.
+        // PostgreSQL appends a suffix such as _1 to partitions and to repeated uses of a table without an alias.
         String unnumbered = name.replaceFirst("_\\d+$", "");
         for (int i = queries.size() - 1; i >= 0; i--) {
             Query query = queries.get(i);
@@ -160,7 +169,9 @@ final class CostCheck {
         return "freno knows no faster form. A longer --chunk-time reads the table less often";
     }
 
-    /** The column by which rows of a source are looked up, as it is written; empty if there is none. */
+    /**
+     * Returns the column by which a query looks up rows of a table, spelled as in the query; empty if there is none.
+     */
     private static String lookupColumn(Query query, Source source) {
         Template sql = query.sql;
         for (Query.Equality equality : query.equalities(source)) {

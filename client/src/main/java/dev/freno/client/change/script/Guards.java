@@ -7,13 +7,16 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds statements that are valid SQL, but probably do not mean what freno would do with them. Needs no database. */
+/**
+ * Detects statements that are valid SQL, but that would probably not do what the user intends if run in chunks, such as
+ * a {@code DELETE} with {@code LIMIT}. Needs no database connection.
+ */
 final class Guards {
     private static final Set<String> CHANGES = Set.of("DELETE", "UPDATE", "INSERT", "REPLACE", "WITH", "MERGE");
     private static final Set<String> MAINTENANCE =
             Set.of("VACUUM", "ANALYZE", "OPTIMIZE", "REINDEX", "SHOW", "EXPLAIN");
 
-    /** What can precede a parenthesis in a {@code SELECT} that only reports. */
+    /** The functions and keywords that may precede a parenthesis in a {@code SELECT} that has no side effects. */
     private static final Set<String> REPORTING = Set.of(
             "COUNT",
             "MIN",
@@ -30,9 +33,9 @@ final class Guards {
             "FROM");
 
     /**
-     * Why a statement is refused.
+     * The reason why a statement is refused, with a suggested replacement.
      *
-     * @param replacement the statement to write instead; empty to leave it out; null if there is no remedy
+     * @param replacement the statement to use instead; empty to omit the statement; null if there is no suggestion
      */
     record Objection(String cause, @Nullable String replacement) {}
 
@@ -42,7 +45,9 @@ final class Guards {
         return statement.isKeyword(0, CHANGES);
     }
 
-    /** The objection to a statement that neither changes rows, nor is a setting or a part of a transaction. */
+    /**
+     * Returns the reason for refusing a statement other than a data change, a setting, {@code BEGIN} or {@code COMMIT}.
+     */
     static Objection toOtherStatement(Template statement) {
         if (statement.is(0, "\\") || statement.is(0, "DELIMITER") || statement.is(0, "SOURCE")) {
             return new Objection("this is a command of psql or mysql, and freno executes only SQL", null);
@@ -59,7 +64,7 @@ final class Guards {
                 onlyReports || statement.isKeyword(0, MAINTENANCE) ? "" : null);
     }
 
-    /** The first objection to a statement without {@code {chunk}} that changes rows; null if there is none. */
+    /** Checks a data-changing statement without {@code {chunk}}, and returns the first reason to refuse it, or null. */
     static @Nullable Objection toChange(Template statement) {
         List<Query> queries = Query.allOf(statement);
         for (Query query : queries) {
@@ -104,7 +109,10 @@ final class Guards {
         return null;
     }
 
-    /** Variables that change from row to row, or from statement to statement, would start again in each chunk. */
+    /**
+     * Refuses MySQL statements that depend on session state, such as {@code @n := @n + 1} or {@code ROW_COUNT()},
+     * because that state would differ when the statement runs in chunks. Returns null for other statements.
+     */
     static @Nullable Objection toSessionState(Template statement) {
         for (int i = 0; i < statement.tokens.size() && !statement.isPostgres(); i++) {
             if (isAssignment(statement, i) && changesRows(statement)) {
@@ -124,8 +132,9 @@ final class Guards {
     }
 
     /**
-     * Whether a query has a {@code LIMIT} on the rows that are changed. A limit that selects the rows to keep is no
-     * loop: one with an offset, one below {@code NOT IN} or an outer join, or one of a single value.
+     * Returns whether a query has a {@code LIMIT} on the rows to change, as the body of a manual batching loop does. A
+     * {@code LIMIT} that selects the rows to keep does not count: one with an offset, one inside {@code NOT IN} or an
+     * outer join, or one in a scalar subquery.
      */
     private static boolean isBatchOfLoop(Query query) {
         Template sql = query.sql;
@@ -142,7 +151,7 @@ final class Guards {
             return true;
         }
         if (outerVerb < 0) {
-            return false; // a WITH query that could not be inlined
+            return false; // The subquery belongs to a WITH clause that could not be inlined.
         }
         Query outer = new Query(sql, outerVerb);
         int before = open - 1;
@@ -168,11 +177,15 @@ final class Guards {
                 .anyMatch(name -> name.size() == 1 || outer.isQualifier(name.get(name.size() - 2), source));
     }
 
-    /** Also removes {@code ORDER BY} and {@code FOR UPDATE SKIP LOCKED}, which only serve the loop. */
+    /**
+     * Removes a batching loop's {@code LIMIT} from a query, along with {@code ORDER BY} and
+     * {@code FOR UPDATE SKIP LOCKED}.
+     */
     private static String withoutLimit(Query query) {
         int start = query.find(query.tail, query.end, "ORDER", "LIMIT", "FETCH", "FOR");
         if (query.sql.is(query.verb + 1, "DISTINCT") && query.sql.is(query.verb + 2, "ON")) {
-            start = query.find(query.tail, query.end, "LIMIT", "FETCH"); // the order decides which row is distinct
+            // Keep the ORDER BY, which determines the row that DISTINCT ON returns.
+            start = query.find(query.tail, query.end, "LIMIT", "FETCH");
         }
         return query.sql.replace(start, query.find(start, query.end, "RETURNING", "ON"), "");
     }

@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a connection to PostgreSQL so that each of its transactions begins with {@code SET LOCAL} statements. A plain
- * {@code SET} would not do: behind PgBouncer, the next transaction can get another session, and an application gets
- * this one. In auto-commit mode, each statement gets a transaction of its own, since {@code search_path} and
- * {@code role} also decide what the catalog queries of a job find.
+ * Wraps a PostgreSQL connection so that each transaction begins with the script's {@code SET LOCAL} statements. A
+ * session-level {@code SET} is unsafe behind PgBouncer, where the job's next transaction can get a different session,
+ * and an application can inherit the settings. In auto-commit mode, each statement is wrapped in a transaction, because
+ * {@code search_path} and {@code role} also affect the job's catalog queries.
  *
- * <p>Confined to a thread, but for {@link Statement#cancel} and {@link Connection#abort}.
+ * <p>Not thread-safe, except for {@link Statement#cancel} and {@link Connection#abort}.
  */
 final class LocalSettings implements InvocationHandler {
     private final Connection connection;
@@ -32,7 +32,7 @@ final class LocalSettings implements InvocationHandler {
         return proxy(Connection.class, new LocalSettings(connection, settings));
     }
 
-    /** The connection that {@link #on} was given; any other connection as it is. */
+    /** Returns the underlying connection of a {@code SET LOCAL} wrapper. Any other connection is returned unchanged. */
     static Connection original(Connection connection) {
         return Proxy.isProxyClass(connection.getClass())
                         && Proxy.getInvocationHandler(connection) instanceof LocalSettings local
@@ -51,7 +51,8 @@ final class LocalSettings implements InvocationHandler {
             case "equals" -> {
                 return arguments != null && proxy == arguments[0];
             }
-            // A rollback to a savepoint can undo the settings, too. To apply them twice does no harm.
+            // Apply the settings again after the transaction ends. A rollback to a savepoint can also undo SET LOCAL,
+            // and applying the settings twice is harmless.
             case "commit", "rollback", "setAutoCommit" -> isApplied = false;
             default -> {}
         }
@@ -76,9 +77,9 @@ final class LocalSettings implements InvocationHandler {
         connection.setAutoCommit(false);
         try {
             SessionSettings.execute(connection, settings);
-            statement.setFetchSize(0); // a cursor would end with the transaction
+            statement.setFetchSize(0); // Fetch all rows at once, because a cursor would be closed by the commit below.
             Object result = call(statement, method, arguments);
-            connection.setAutoCommit(true); // commits
+            connection.setAutoCommit(true); // turning auto-commit on commits the transaction
             return result;
         } catch (SQLException failure) {
             try {

@@ -9,7 +9,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 
-/** The plain statements that {@code --delete-from} or {@code --update} stand for. */
+/**
+ * Converts the options {@code --delete-from} and {@code --update} of {@code freno change} into the equivalent SQL
+ * statements.
+ */
 final class OptionsForm {
     private final Connection connection;
     private final Dialect dialect;
@@ -27,7 +30,8 @@ final class OptionsForm {
         String given = task instanceof Task.Update update ? update.table() : ((Task.Delete) task).table();
         this.where = Template.of(
                 connection, task instanceof Task.Update update ? update.where() : ((Task.Delete) task).where());
-        // The options also take a name with a space, without quotes.
+        // A space can separate an alias, but can also be part of an unquoted table name, so look for a table of that
+        // name first.
         boolean hasAlias = given.matches("(?is).*\\S\\s+(AS\\s+)?\\w+") && !dialect.hasTable(connection, given);
         this.alias = hasAlias ? given.replaceFirst("(?s).*\\s", "") : "";
         this.table = hasAlias ? given.replaceFirst("(?is)\\s+(AS\\s+)?\\w+$", "") : given;
@@ -37,7 +41,10 @@ final class OptionsForm {
         return !alias.isEmpty();
     }
 
-    /** Whether the end of a statement was pasted together with its condition. */
+    /**
+     * Returns whether the value of {@code --where} ends with {@code ORDER BY}, {@code LIMIT} or a semicolon, as in
+     * pasted SQL.
+     */
     boolean hasMoreThanACondition() {
         int end = where.tokens.size();
         Template first = where.parts().isEmpty() ? where : where.parts().get(0);

@@ -2,7 +2,10 @@ package dev.freno.client.change.script;
 
 import java.util.List;
 
-/** The input cannot run in chunks. The message has one line for each cause. No row was changed. */
+/**
+ * Thrown if the SQL given to {@code freno change} cannot run in chunks. No row has been changed. The message has one
+ * line for each cause.
+ */
 public final class Refusal extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -14,8 +17,8 @@ public final class Refusal extends IllegalArgumentException {
     }
 
     /**
-     * The statements to run instead of the whole input; empty if none are known. If {@link Script#check} has thrown
-     * this refusal, it has checked these statements, and accepts them.
+     * Returns the statements that the user can run instead of the whole input; empty if there is no suggestion. If
+     * {@link Script#check} threw this exception, the suggested statements have already passed the same checks.
      */
     public List<String> advice() {
         return List.of(advice);

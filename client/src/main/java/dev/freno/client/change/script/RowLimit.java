@@ -13,11 +13,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks {@code --at-most}. Each count stops at the first row above the limit. */
+/** Enforces {@code --at-most} by counting the matching rows. Each count stops as soon as it exceeds the limit. */
 final class RowLimit {
     private RowLimit() {}
 
-    /** Whether one statement of a task matches more rows than the limit, in all of its tables together. */
+    /** Returns whether any statement of a task matches more rows than the limit, summed over its target tables. */
     static boolean isExceeded(Task task, Sessions sessions, long limit) throws SQLException {
         try (Connection connection = sessions.open()) {
             connection.setAutoCommit(false);
@@ -36,7 +36,7 @@ final class RowLimit {
         }
     }
 
-    /** For each statement, a query for each table that returns one row for each row that matches. */
+    /** Builds the queries that select the matching rows: for each statement, one query per target table. */
     private static List<List<String>> selects(Connection connection, Task task) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         if (!(task instanceof Task.Statements)) {

@@ -9,42 +9,47 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The input of {@code freno change} as a list of jobs, all of which the engine accepts. {@link ScriptRun} runs them.
+ * The validated input of {@code freno change}, as a list of jobs that {@link ScriptRun} runs in order.
  *
  * <p>Immutable.
  *
- * @param notices sentences for the user, before the first job
- * @param firstValues the values of the variables that are set before the first job, which the check has computed
+ * @param notices messages for the user, to print before the first job
+ * @param firstValues the values of the user variables that are set before the first job, as computed during validation
  */
 public record Script(List<Job> jobs, List<String> notices, List<String> firstValues) {
-    /** Advice can be refused in turn, with better advice: first for a LIMIT, and then for the missing WHERE. */
+    /**
+     * The maximum number of times that suggested SQL is checked and corrected again. For example, a first correction
+     * removes a {@code LIMIT}, and a second correction adds a missing {@code WHERE}.
+     */
     private static final int MOST_ROUNDS = 20;
 
     /**
-     * One statement, one move, or all statements with {@code {chunk}}.
+     * One job of a script: a single statement, a move (copy and delete), or all statements that contain
+     * {@code {chunk}}.
      *
-     * @param settings the {@code SET} and {@code COMMIT} statements between the previous job and this one
-     * @param identity a hash of the script up to and including this job, from which the name of the job is made. So a
-     *     later statement can be corrected without repeating this one. Empty if the input itself gives the job its
-     *     name, as in earlier releases
-     * @param sql the job's statements, abbreviated for people
-     * @param warnings what will make the job slow
+     * @param settings the {@code SET} and {@code COMMIT} statements between the previous job and this job
+     * @param identity a hash of the script up to and including this job, from which the job's name is derived. A later
+     *     statement can thus be corrected without repeating this job. Empty if the name is derived from the whole
+     *     input, as in earlier releases
+     * @param sql the job's statements, abbreviated for messages
+     * @param warnings warnings for the user, such as a table scan in every chunk
      */
     public record Job(Task task, List<Template> settings, String identity, String sql, List<String> warnings) {}
 
     /**
-     * Checks the whole input, and changes no row. This is the only place that gives advice: a statement that another
-     * class proposes is checked here in the same way as the input.
+     * Validates the whole input without changing any row. If the input is refused, any suggested replacement is
+     * validated in the same way before it is shown to the user.
      *
-     * @param input options, or statements with or without {@code {chunk}}. Each text can have several statements
+     * @param input the command's options, or statements with or without {@code {chunk}}; each text can hold several
+     *     statements
      * @throws Refusal if the input cannot run in chunks
-     * @throws SQLException if the database refuses a statement as it is
+     * @throws SQLException if the database rejects a statement as written
      */
     public static Script check(Task input, Sessions sessions) throws SQLException {
         return check(input, false, sessions);
     }
 
-    /** The same for jobs that may have the option {@code --children-first}. */
+    /** Validates the whole input without changing any row, optionally for {@code --children-first}. */
     public static Script check(Task input, boolean childrenFirst, Sessions sessions) throws SQLException {
         try {
             return new ScriptPlanner(sessions, childrenFirst, false).plan(input);

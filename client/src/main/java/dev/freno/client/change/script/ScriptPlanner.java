@@ -24,7 +24,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns one input into jobs. Its refusals have advice that is not checked yet. Used once, by one thread. */
+/**
+ * Converts the input of {@code freno change} into jobs. If the input is refused, the suggested replacement SQL is not
+ * yet validated. An instance is used once, by one thread.
+ */
 final class ScriptPlanner {
     private static final Pattern CLOCK =
             Pattern.compile("(?i)\\b(NOW\\(|UNIX_TIMESTAMP\\(\\)|(CURRENT_|UTC_|LOCAL)TIMESTAMP\\b)");
@@ -35,7 +38,7 @@ final class ScriptPlanner {
     private final List<Job> jobs = new ArrayList<>();
     private final CopiedTables copies = new CopiedTables();
 
-    /** The tables from which the jobs so far delete. */
+    /** The tables from which the script's earlier jobs delete rows. */
     private final List<String> purgedTables = new ArrayList<>();
 
     private List<Template> statements = List.of();
@@ -44,10 +47,14 @@ final class ScriptPlanner {
     private String identity = "";
     private int hashedStatements;
 
-    /** Has the settings of the statement that is being checked. */
+    /** A connection on which the script's {@code SET} statements before the current statement have been applied. */
     private @Nullable Connection connection;
 
-    /** @param isAdvice whether the input will be printed as a command that is certain to be accepted */
+    /**
+     * Creates a planner for one input of {@code freno change}.
+     *
+     * @param isAdvice whether the input is SQL that freno is about to suggest, which must be certain to be accepted
+     */
     ScriptPlanner(Sessions sessions, boolean childrenFirst, boolean isAdvice) {
         this.isAdvice = isAdvice;
         this.childrenFirst = childrenFirst;
@@ -154,7 +161,7 @@ final class ScriptPlanner {
                         WithQueries.inline(statements.get(first)), WithQueries.inline(statements.get(first + 1)));
     }
 
-    /** Plans one statement without {@code {chunk}}, or a move. */
+    /** Plans one job: a single statement without {@code {chunk}}, or a move, which is a copy followed by a delete. */
     private void planJob(int start, int end, List<Template> newSettings) throws SQLException {
         apply(newSettings);
         Template first = WithQueries.inline(statements.get(start));
@@ -171,7 +178,8 @@ final class ScriptPlanner {
             requireCheckpoint(split.plan());
             warnings = new CostCheck(connection()).warnings(split.plan(), null);
         } catch (ChildrenWithoutCopy children) {
-            // If earlier statements delete the children, the engine looks for them again when this job starts.
+            // Accept the move if an earlier statement of the script deletes from the child table. The job checks for
+            // child rows again when it starts.
             if (!purgedTables.contains(simpleName(children.table()))) {
                 throw children;
             }
@@ -204,12 +212,16 @@ final class ScriptPlanner {
                 warnings));
     }
 
-    /** Statements with {@code {chunk}} are one job, whose chunks execute all of them in one transaction. */
+    /**
+     * Plans all statements with {@code {chunk}} as one job, which runs all of the statements in each chunk's
+     * transaction.
+     */
     private void planWithChunks(Task.Statements input) throws SQLException {
         List<Template> changes = statements.stream().filter(Guards::changesRows).toList();
         List<String> plain =
                 statements.stream().map(ScriptPlanner::withoutChunks).toList();
-        // The engine executes SET LOCAL itself, as release 1.2.0 did, under the same name of the job.
+        // Pass SET LOCAL statements on to the job unchanged, as release 1.2.0 did, so that the job keeps its checkpoint
+        // name.
         boolean isAsGiven = statements.stream()
                 .allMatch(statement -> Guards.changesRows(statement)
                         || (statement.isPostgres() && statement.is(0, "SET") && statement.is(1, "LOCAL")));
@@ -237,7 +249,8 @@ final class ScriptPlanner {
         } catch (IllegalArgumentException refused) {
             throw new Refusal(withoutStatement(refused), plain);
         } catch (SQLException refused) {
-            if (!"42702".equals(refused.getSQLState())) { // the key is ambiguous without an alias
+            // 42702 means that the key column is ambiguous, because {chunk} has no table alias.
+            if (!"42702".equals(refused.getSQLState())) {
                 throw refused;
             }
             throw new Refusal(SqlFailure.of(refused).message(), plain);
@@ -247,14 +260,15 @@ final class ScriptPlanner {
     private static String withoutChunks(Template statement) {
         Template sql = statement;
         List<Integer> chunks = statement.chunks();
-        for (int i = chunks.size() - 1; i >= 0; i--) { // from the end, so that earlier positions stay valid
+        // Replace from the end, so that the indexes of earlier tokens stay valid.
+        for (int i = chunks.size() - 1; i >= 0; i--) {
             int at = chunks.get(i);
             sql = sql.of(sql.is(at - 1, "AND") ? sql.replace(at - 1, at + 1, "") : sql.replace(at, at + 1, "true"));
         }
         return sql.toString();
     }
 
-    /** The warnings for options or statements with {@code {chunk}}, which freno runs as they are written. */
+    /** Returns the warnings for a job given as options or with {@code {chunk}}, whose SQL freno does not rewrite. */
     private List<String> warnings(ChangePlan plan, Template plain) throws SQLException {
         List<String> warnings = new ArrayList<>(new CostCheck(connection()).warnings(plan, plain));
         if (Guards.hasBatchOfLoop(plain)) {
@@ -265,12 +279,14 @@ final class ScriptPlanner {
     }
 
     /**
-     * Without a checkpoint, the engine refuses a job whose second run would change rows twice. It would do so only when
-     * the job starts, which is too late for advice, and for a later statement of a script.
+     * Refuses a job that would change rows twice after a restart, if the account cannot save a checkpoint. The job
+     * itself would detect that only when it starts, which is too late for suggested SQL, and for a later statement of a
+     * script.
      */
     private void requireCheckpoint(ChangePlan plan) throws SQLException {
         ChangePlan.Matching rows = plan.matching();
-        // The engine accepts such an UPDATE if it finds that the changed rows no longer match.
+        // Such an UPDATE can still run without a checkpoint, if the updated rows turn out to no longer match its
+        // condition.
         boolean mayBeAccepted = rows != null && rows.analysis().isStable();
         if (plan.isDelete() || plan.isIdempotent() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
             return;
@@ -282,7 +298,10 @@ final class ScriptPlanner {
         }
     }
 
-    /** A chain of hashes, so that a long script is not copied for each of its jobs. Ends must not decrease. */
+    /**
+     * Returns a hash of the script's statements before the index {@code end}, which must not decrease between calls.
+     * The hashes are chained, so that a long script is not hashed again for each job.
+     */
     private String identityUpTo(int end) {
         for (; hashedStatements < end; hashedStatements++) {
             String text = identity + "\n" + statements.get(hashedStatements);
@@ -315,7 +334,7 @@ final class ScriptPlanner {
         return name.isEmpty() ? "" : name.get(name.size() - 1).toLowerCase(Locale.ROOT);
     }
 
-    /** The engine ends some messages with the statement as it got it, and with advice that was not checked here. */
+    /** Removes the rewritten statement, and any unvalidated advice after it, from the end of an error message. */
     private static String withoutStatement(IllegalArgumentException refused) {
         return String.valueOf(refused.getMessage())
                 .replaceFirst("(?s): (?i:DELETE|UPDATE|INSERT|REPLACE|WITH|MERGE) .*\\{chunk}.*", "");

@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a script. For each job in turn, the caller calls {@link #begin}, and runs a {@code ChangeJob} with the
- * sessions that it returns. After the last job, and not before, the caller calls {@link #end} and reports all jobs.
- * Until then, a finished job remains finished in {@code freno_jobs}, so a resumed script does not repeat it.
+ * One run of a script. For each job in turn, call {@link #begin}, and run a {@code ChangeJob} with the returned
+ * sessions. Call {@link #end}, and mark the jobs as reported, only after the last job. Until then, finished jobs stay
+ * marked as finished in {@code freno_jobs}, so that a resumed script does not repeat them.
  *
- * <p>Confined to a thread.
+ * <p>Not thread-safe.
  */
 public final class ScriptRun {
     private final Script script;
@@ -26,10 +26,14 @@ public final class ScriptRun {
     private SessionSettings settings = SessionSettings.NONE;
     private int begun;
 
-    /** Where the variables of a job are saved. */
+    /** Identifies the row of {@code freno_jobs} that holds the saved user variables of one job. */
     private record Saved(Sessions sessions, String job) {}
 
-    /** @param mostRows how many rows each statement may match; null for any number */
+    /**
+     * Creates a run of a script, without accessing the database.
+     *
+     * @param mostRows the maximum number of rows that each statement may match ({@code --at-most}); null for no limit
+     */
     public ScriptRun(Script script, @Nullable Long mostRows, Consumer<String> notices) {
         this.script = script;
         this.mostRows = mostRows;
@@ -37,11 +41,12 @@ public final class ScriptRun {
     }
 
     /**
-     * Executes the settings before the next job.
+     * Applies the {@code SET} statements that precede the script's next job.
      *
-     * @param name of the job, under which the values of its variables are saved; null for a dry run
-     * @return the sessions for the job
-     * @throws IllegalArgumentException if too many rows match. Before the first job, the rows of all jobs are counted
+     * @param name the job's name, under which the values of its user variables are saved; null for a dry run
+     * @return the source of connections for the job, with the settings applied
+     * @throws IllegalArgumentException if more rows match than {@code --at-most} allows. Before the first job, the rows
+     *     of all jobs are counted
      */
     public Sessions begin(@Nullable String name, Sessions sessions) throws SQLException {
         Job job = script.jobs().get(begun);
@@ -69,7 +74,7 @@ public final class ScriptRun {
         return settings.applyTo(sessions);
     }
 
-    /** Returns the values of another run, if that has saved its own first. */
+    /** Saves the values of a job's variables, and returns the stored values, which may be from a concurrent run. */
     private List<String> save(String name, List<String> values, Sessions sessions) throws SQLException {
         try (Connection connection = settings.applyTo(sessions).open()) {
             return SavedVariables.writeIfAbsent(connection, name, values, notices);
@@ -98,12 +103,12 @@ public final class ScriptRun {
         }
     }
 
-    /** Statements, each with its semicolon, that give another script the settings of the current job. */
+    /** Returns the current job's session settings as SQL statements, each terminated by a semicolon. */
     public String settingsAsScript() {
         return settings.asScript();
     }
 
-    /** Forgets the values of the variables, so that the next run computes new ones. */
+    /** Deletes the saved values of the script's variables, so that the next run computes new values. */
     public void end() throws SQLException {
         for (Saved values : saved) {
             try (Connection connection = values.sessions().open()) {

@@ -16,15 +16,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effect of the {@code SET} statements of a script so far, as statements that give any connection the same state.
- * The expression of a MySQL user variable is replaced by its value, so that it is computed once.
+ * The session state that a script's {@code SET} statements have produced so far, as statements that recreate the state
+ * on any connection. The expression of a MySQL user variable is replaced by its value, so that the expression is
+ * evaluated only once.
  *
  * <p>Immutable.
  */
 final class SessionSettings {
     static final SessionSettings NONE = new SessionSettings(List.of(), false);
 
-    /** Each chunk has the limits and the isolation level that freno gives it. */
+    /** The timeouts, isolation level and other variables that freno sets itself, and that a script must not set. */
     private static final Set<String> SET_BY_FRENO = Set.of(
             "statement_timeout",
             "lock_timeout",
@@ -41,10 +42,16 @@ final class SessionSettings {
             "default_transaction_isolation",
             "tx_isolation");
 
-    /** These would keep changes of {@code freno_jobs} from the replicas, which then stop at the next job's. */
+    /**
+     * Variables that turn off replication for the session. The job's checkpoint would then be missing on the replicas,
+     * and replication would break when a later job changes that row of {@code freno_jobs}.
+     */
     private static final Set<String> STOP_REPLICATION = Set.of("sql_log_bin", "wsrep_on", "skip_replication");
 
-    /** These apply to one statement, to the whole server, or to the driver's own communication. */
+    /**
+     * Settings that cannot be applied to each chunk, because they affect a single statement, the whole server, or the
+     * JDBC driver's protocol.
+     */
     private static final Set<String> UNSUPPORTED = Set.of(
             "global",
             "persist",
@@ -76,10 +83,16 @@ final class SessionSettings {
     private final List<Setting> settings;
     private final boolean isPostgres;
 
-    /** A statement for each connection, and whether the script's next {@code COMMIT} ends its effect. */
+    /**
+     * One {@code SET} statement to run on each connection, and whether the script's next {@code COMMIT} ends its
+     * effect.
+     */
     private record Setting(String sql, boolean endsAtCommit) {}
 
-    /** The settings after some more statements, and the values of their user variables as SQL constants. */
+    /**
+     * The result of evaluating {@code SET} statements: the new settings, and the user variables' values as SQL
+     * literals.
+     */
     record Evaluated(SessionSettings settings, List<String> values) {}
 
     private SessionSettings(List<Setting> settings, boolean isPostgres) {
@@ -95,7 +108,9 @@ final class SessionSettings {
                         && !variablesOf(statement).isEmpty());
     }
 
-    /** Why freno cannot honour a setting; null if it can. */
+    /**
+     * Returns the reason why freno cannot apply a {@code SET} statement to a job; null if the statement is supported.
+     */
     static @Nullable Objection objectionTo(Template setting) {
         for (Span item : setting.is(0, "SET") || setting.is(0, "RESET") ? items(setting) : List.<Span>of()) {
             String name = systemVariable(setting, item);
@@ -129,7 +144,10 @@ final class SessionSettings {
                         : setting.replace(item.start() - 1, item.end(), "");
     }
 
-    /** MySQL has a list of assignments in one {@code SET}. In PostgreSQL, a list is the value of one setting. */
+    /**
+     * Splits a {@code SET} statement into its assignments. On MySQL, commas separate assignments; on PostgreSQL, commas
+     * separate the values of a single setting.
+     */
     private static List<Span> items(Template set) {
         List<Span> items = new ArrayList<>();
         int start = 1;
@@ -144,7 +162,10 @@ final class SessionSettings {
         return items;
     }
 
-    /** The name of a setting in lower case, or the keyword in its place; empty for a user variable. */
+    /**
+     * Returns the lower-case name of the variable that an assignment sets, or a keyword such as {@code global} that
+     * stands in its place; empty for a user variable.
+     */
     private static String systemVariable(Template set, Span item) {
         int at = set.is(item.start(), "@") && set.is(item.start() + 1, "@") ? item.start() + 2 : item.start();
         if (set.isKeyword(at, Set.of("SESSION", "LOCAL")) || (set.is(at - 1, "@") && set.is(at + 1, "."))) {
@@ -155,7 +176,7 @@ final class SessionSettings {
         return name.isEmpty() ? "" : (set.isPostgres() ? String.join(".", name) : name.get(0)).toLowerCase(Locale.ROOT);
     }
 
-    /** The user variables, with their {@code @}, that a statement assigns. */
+    /** Returns the names of the user variables that a statement assigns, including the leading {@code @}. */
     static List<String> variablesOf(Template statement) {
         List<Integer> starts = statement.is(0, "SET")
                 ? items(statement).stream().map(Span::start).toList()
@@ -181,10 +202,11 @@ final class SessionSettings {
     }
 
     /**
-     * Adds more settings. On MySQL, they are executed on a new connection, to compute their variables.
+     * Adds more {@code SET} statements to these settings. On MySQL, the statements are executed on a new connection, to
+     * compute the values of their user variables.
      *
-     * @param statements settings, and any {@code COMMIT} between them
-     * @param saved the values that an earlier evaluation of these statements returned; null to compute them
+     * @param statements the {@code SET} statements, and any {@code COMMIT} between them
+     * @param saved the values that an earlier evaluation of the same statements returned; null to compute the values
      */
     Evaluated evaluate(Sessions sessions, List<Template> statements, @Nullable List<String> saved) throws SQLException {
         if (statements.isEmpty()) {
@@ -244,7 +266,10 @@ final class SessionSettings {
         }
     }
 
-    /** A connection to the MySQL database that is selected after some more statements, where their job is saved. */
+    /**
+     * Opens a MySQL connection with any further {@code USE} statements applied, which select the database that holds
+     * the job's checkpoint.
+     */
     Connection inDatabaseAfter(List<Template> statements, Sessions sessions) throws SQLException {
         List<Setting> all = new ArrayList<>(settings);
         statements.stream()
@@ -257,7 +282,7 @@ final class SessionSettings {
         return settings.stream().map(setting -> setting.sql() + "; ").collect(Collectors.joining());
     }
 
-    /** Sessions in which these settings hold for each statement. */
+    /** Wraps a source of connections so that these settings are in effect for every statement. */
     Sessions applyTo(Sessions sessions) {
         List<String> statements = settings.stream().map(Setting::sql).toList();
         if (statements.isEmpty()) {

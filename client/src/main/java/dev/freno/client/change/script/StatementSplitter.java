@@ -22,21 +22,24 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a statement without {@code {chunk}} into chunks. It proposes tasks that mean the same as the statement, the
- * best one first, and returns the first one that the engine accepts after asking the database.
+ * Converts a statement without {@code {chunk}} into a task that can run in chunks. Generates equivalent tasks, best
+ * first, and returns the first task that can be planned against the database's catalog.
  */
 final class StatementSplitter {
-    /** MySQL refuses to read the changed table in a subquery. The engine does that with a key list. */
+    /** MySQL's error for a subquery on the table being changed. A job can still run such a statement, in two steps. */
     private static final int READS_TARGET_IN_MYSQL = 1093;
 
-    /** Without the right {@code SHOW VIEW}, an account can execute a statement on a view, but not explain it. */
+    /**
+     * MySQL's error for {@code EXPLAIN} on a view without the {@code SHOW VIEW} privilege. The statement itself can
+     * still run.
+     */
     static final int HIDDEN_VIEW_IN_MYSQL = 1345;
 
     private final Connection connection;
     private final Dialect dialect;
     private final boolean childrenFirst;
 
-    /** A task that the engine accepts, and the plan for it. */
+    /** A task that can run in chunks, together with its plan. */
     record Split(Task task, ChangePlan plan) {}
 
     StatementSplitter(Connection connection, boolean childrenFirst) throws SQLException {
@@ -46,10 +49,11 @@ final class StatementSplitter {
     }
 
     /**
-     * The possible splits of a statement whose {@code WITH} is inlined, and to which {@link Guards} has no objection.
+     * Returns the possible ways to run a statement in chunks, best first. The statement's {@code WITH} clause must
+     * already be inlined, and the statement must have passed the {@link Guards}.
      *
-     * @throws IllegalArgumentException if there is none
-     * @throws SQLException if the database refuses the statement itself
+     * @throws IllegalArgumentException if the statement cannot be split into chunks
+     * @throws SQLException if the database rejects the statement itself
      */
     List<Task> splits(Template statement) throws SQLException {
         validate(statement);
@@ -74,7 +78,7 @@ final class StatementSplitter {
             checkReadsOfInsertedRows(query);
         }
         List<Task> tasks = new ArrayList<>(alongSources(query, query.is("SELECT") ? query.sources : query.targets()));
-        // INSERT … SELECT … FROM (SELECT … FROM t) c is split by t.
+        // For INSERT … SELECT … FROM (SELECT … FROM t) c, also try chunks of the inner table t.
         Query inner = query.is("SELECT") ? query.subquery(query.sources.get(0)) : null;
         while (inner != null && !inner.sources.isEmpty()) {
             tasks.addAll(alongSources(inner, inner.sources));
@@ -83,7 +87,10 @@ final class StatementSplitter {
         return tasks;
     }
 
-    /** Splits a copy and the delete of the same rows, so that each chunk executes both in one transaction. */
+    /**
+     * Combines an {@code INSERT … SELECT} and a {@code DELETE} of the same rows into one task, so that each chunk
+     * executes both statements in one transaction.
+     */
     Task splitMove(Template copy, Template delete) throws SQLException {
         validate(copy);
         validate(delete);
@@ -92,14 +99,14 @@ final class StatementSplitter {
         if (deleted == null || copied == null) {
             throw new IllegalStateException("not a move: " + copy);
         }
-        // The engine recognises a move by the same text from FROM on.
+        // Give both statements identical text from FROM onwards, because that is how the planner recognises a move.
         Source source = deleted.sources.get(0);
         String rows = deleted.sql.text(source.start(), deleted.tail);
         copied = new Query(copy.of(copied.sql.replace(copied.sources.get(0).start(), copied.tail, rows)), copied.verb);
         return new Task.Statements(null, List.of(copied.withChunk(source), deleted.withChunk(source)));
     }
 
-    /** Whether the first statement copies the rows that the second one deletes. */
+    /** Returns whether the first statement copies exactly the rows that the second statement deletes. */
     static boolean isMove(Template copy, Template delete) {
         Query copied = copy.is(0, "INSERT") || copy.is(0, "REPLACE") ? singleTable(copy) : null;
         Query deleted = delete.is(0, "DELETE") ? singleTable(delete) : null;
@@ -113,7 +120,7 @@ final class StatementSplitter {
         return words;
     }
 
-    /** The query of a statement that reads one table, without an alias if possible; null for other statements. */
+    /** Returns the main query of a single-table statement, without its alias if possible; null for other statements. */
     private static @Nullable Query singleTable(Template statement) {
         Query query = drivingQuery(statement);
         if (query == null || query.sources.size() != 1 || !query.sources.get(0).isBare()) {
@@ -125,8 +132,9 @@ final class StatementSplitter {
     }
 
     /**
-     * The query that selects the rows of a statement: the statement itself, the {@code SELECT} of an {@code INSERT}, or
-     * the {@code DELETE} or {@code UPDATE} of a {@code WITH}. Null if there is none, as in {@code INSERT … VALUES}.
+     * Returns the query that selects a statement's rows: the statement itself, the {@code SELECT} of an {@code INSERT},
+     * or the {@code DELETE} or {@code UPDATE} in a {@code WITH} statement. Null if there is no such query, as in
+     * {@code INSERT … VALUES}.
      */
     static @Nullable Query drivingQuery(Template statement) {
         boolean isInsert = statement.is(0, "INSERT") || statement.is(0, "REPLACE");
@@ -140,7 +148,9 @@ final class StatementSplitter {
         return query == null || query.sources.isEmpty() ? null : query;
     }
 
-    /** Has the database check the syntax, the names and the rights, without executing the statement. */
+    /**
+     * Uses {@code EXPLAIN} to let the database check a statement's syntax, names and privileges without executing it.
+     */
     void validate(Template statement) throws SQLException {
         try {
             Sql.execute(connection, dialect.explain() + statement.with(alias -> "TRUE"));
@@ -174,7 +184,9 @@ final class StatementSplitter {
         return tasks;
     }
 
-    /** Writes each {@code LEFT JOIN … WHERE … IS NULL} of MySQL as {@code NOT EXISTS}, which the engine can analyse. */
+    /**
+     * On MySQL, rewrites each {@code LEFT JOIN … WHERE … IS NULL} as {@code NOT EXISTS}, which the planner can analyse.
+     */
     private Query withoutAntiJoins(Query query) throws SQLException {
         Query result = query;
         for (int i = query.sources.size() - 1;
@@ -184,7 +196,8 @@ final class StatementSplitter {
             if (source.join() == Query.Join.LEFT && !result.targets().contains(source)) {
                 Template rewritten =
                         AntiJoins.ofLeftJoin(result, source, UniqueKey.columns(connection, dialect, source.table()));
-                // A column of the source can also be named without its alias.
+                // Validate the rewritten statement, because the original may use a column of the removed table without
+                // its alias.
                 result = rewritten != null && isValid(rewritten) ? new Query(rewritten, 0) : result;
             }
         }
@@ -203,11 +216,13 @@ final class StatementSplitter {
         return identifiers;
     }
 
-    /** Whether the new values need none of the joined tables. */
+    /** Returns whether the {@code SET} clause of a multi-table {@code UPDATE} works without the joined tables. */
     private boolean assignsFromOwnRow(Query withoutJoin) throws SQLException {
         Template sql = withoutJoin.sql;
         if (!sql.isPostgres() && withoutJoin.items(withoutJoin.assignments()).size() > 1) {
-            return false; // without a join, MySQL lets an assignment see the values of the assignments before it
+            // In a single-table UPDATE, MySQL lets each assignment see the results of earlier assignments, so removing
+            // the join could change the result.
+            return false;
         }
         return isValid(sql.of(sql.replace(withoutJoin.where + 1, withoutJoin.tail, "FALSE")));
     }
@@ -229,7 +244,10 @@ final class StatementSplitter {
                 .toList();
     }
 
-    /** In a join, MySQL finds the table of an assigned column by itself. The engine needs it to be named. */
+    /**
+     * Adds the table's name or alias to each unqualified column in the {@code SET} clause of a multi-table
+     * {@code UPDATE}. MySQL resolves such columns itself, but freno's planner needs the qualifier.
+     */
     private Query qualifyAssignments(Query query) throws SQLException {
         Template sql = query.sql;
         if (!query.is("UPDATE") || sql.isPostgres() || query.sources.size() == 1) {
@@ -253,8 +271,9 @@ final class StatementSplitter {
     }
 
     /**
-     * The plain {@code INSERT} does not see its own rows, but each chunk sees those of the chunks before. That makes no
-     * difference if the statement only looks for the copy of each row, by the row's key.
+     * Refuses an {@code INSERT … SELECT} that reads its own target table. A single statement does not see its own
+     * inserted rows, but each chunk would see the rows of earlier chunks. Reading the target is allowed if the
+     * statement only looks up each row's copy by key.
      */
     private void checkReadsOfInsertedRows(Query select) throws SQLException {
         Template sql = select.sql;
@@ -307,15 +326,16 @@ final class StatementSplitter {
         return true;
     }
 
-    /** Whether a name is the column of the target that is filled from a column of the copied table. */
+    /** Returns whether a column name refers to the column of the {@code INSERT} target that receives the copied key. */
     private static boolean isCopy(Query lookup, List<String> name, Source target, @Nullable String copy) {
         return !name.isEmpty() && lookup.isColumn(name, target, copy == null ? name.get(name.size() - 1) : copy);
     }
 
     /**
-     * The column that an {@code INSERT … SELECT} fills from a column of the copied table.
+     * Returns the target column that an {@code INSERT … SELECT} fills from the given column of the source table.
      *
-     * @return empty if there is none; null if columns and values cannot be paired, as after several constants in a row
+     * @return empty if no column is filled from that column; null if the target columns cannot be paired with the
+     *     selected values, as after several consecutive constants
      */
     private @Nullable String copyOf(String column, Query select, Source copied) throws SQLException {
         Template sql = select.sql;
@@ -334,7 +354,8 @@ final class StatementSplitter {
             } else {
                 List<String> name = sql.name(item.start());
                 int end = item.start() + 2 * name.size() - 1;
-                boolean isPlain = end == item.end() || !sql.name(end).isEmpty(); // with or without a label
+                // a plain column, with or without an alias
+                boolean isPlain = end == item.end() || !sql.name(end).isEmpty();
                 values.add(isPlain ? name : List.of());
             }
         }
@@ -349,7 +370,7 @@ final class StatementSplitter {
         return "";
     }
 
-    /** Throws the refusal of the first task if the engine accepts none. */
+    /** Returns the first task that can be planned. If none can, throws the error of the first task. */
     Split firstAccepted(List<Task> tasks) throws SQLException {
         IllegalArgumentException firstRefusal = null;
         for (Task task : tasks) {
@@ -362,28 +383,28 @@ final class StatementSplitter {
         throw Objects.requireNonNull(firstRefusal);
     }
 
-    /** Plans a task as the engine will. */
+    /** Plans a task in the same way as the job will, so that a refusal surfaces before any row is changed. */
     ChangePlan accept(Task task) throws SQLException {
         ChangePlan plan = ChangePlan.of(connection, dialect, task);
         return childrenFirst ? plan.withChildrenFirst(connection, dialect) : plan;
     }
 
-    /** Lets a lost connection or a timeout pass, which say nothing about the statement. */
+    /** Rethrows a retryable error, such as a lost connection or a timeout, which does not prove the statement wrong. */
     static void throwUnlessFinal(SQLException failure) throws SQLException {
         if (SqlFailure.of(failure).kind() != SqlFailure.Kind.FINAL) {
             throw failure;
         }
     }
 
-    /** Statements that mean the same as a refused one, and that the engine may accept; empty if none are known. */
+    /** Returns equivalent statements to suggest in place of a refused statement; empty if there is no suggestion. */
     List<String> alternative(Template statement) throws SQLException {
         String byKeys = selfJoinByKeys(statement);
         return byKeys == null ? WithQueries.asCopyAndDelete(statement) : List.of(byKeys);
     }
 
     /**
-     * For a {@code DELETE} with several aliases of one table, a statement that deletes the same rows by their keys;
-     * null for other statements.
+     * Rewrites a {@code DELETE} whose targets are several aliases of one table as a statement that deletes the same
+     * rows by their keys; null for other statements.
      */
     private @Nullable String selfJoinByKeys(Template statement) throws SQLException {
         if (!statement.is(0, "DELETE")) {

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Divides the text of a script into statements, and applies the checks that need no database. */
+/** Splits the text of a script into statements, and applies the checks that need no database connection. */
 final class Statements {
     private static final String BYTE_ORDER_MARK = "\uFEFF";
     private static final int LONGEST_QUOTATION = 200;
 
     private Statements() {}
 
-    /** The statements of some texts, without comments, and each on one line. */
+    /** Splits SQL texts into statements, removing comments and collapsing whitespace. */
     static List<Template> read(SqlTokenizer tokenizer, List<String> texts) {
         return texts.stream()
                 .map(text -> new Template(tokenizer, text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text))
@@ -35,9 +35,9 @@ final class Statements {
     }
 
     /**
-     * Applies the guards to all statements, so that one advice can answer all objections.
+     * Checks all statements of a script at once, so that a single suggested script can fix every problem.
      *
-     * @throws Refusal with advice that is not checked yet
+     * @throws Refusal if a statement is refused; the suggested replacement is not validated yet
      */
     static void applyGuards(List<Template> statements) {
         List<String> causes = new ArrayList<>();
@@ -83,7 +83,7 @@ final class Statements {
                 : Guards.toSessionState(statement);
     }
 
-    /** A cause, followed by the statement that it is about. */
+    /** Formats the reason for a refusal, followed by the abbreviated statement on a new line. */
     static String cause(String cause, Template statement) {
         return cause + ":\n  " + abbreviated(statement.toString());
     }

@@ -13,11 +13,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a {@code DELETE} or {@code UPDATE} of one table as that table and a condition, without a join. In this form,
- * the engine can count the rows, find them by an index, and keep a key list.
+ * Rewrites a {@code DELETE} or {@code UPDATE} with joins as a single-table statement with a {@code WHERE} condition. In
+ * that form, a job can count the matching rows, find them through an index, and keep a key list.
  */
 final class TargetRows {
-    /** Words of a simple condition that are not columns. */
+    /** The keywords that can occur in a simple condition, and must not be mistaken for column names. */
     private static final Set<String> OPERATORS = Set.of(
             "IS",
             "NULL",
@@ -35,7 +35,10 @@ final class TargetRows {
 
     private TargetRows() {}
 
-    /** The statement without its other sources; null if its join cannot be written as a condition. */
+    /**
+     * Rewrites a statement so that its joins become an {@code EXISTS} condition on the target table; null if
+     * impossible.
+     */
     static @Nullable Query withoutJoin(Query query, Source target) {
         String condition = query.sources.size() == 1 ? query.condition() : joinAsCondition(query, target);
         if (condition == null) {
@@ -49,7 +52,7 @@ final class TargetRows {
             Span set = query.assignments();
             change = verb + " " + table + " SET " + sql.text(set.start(), set.end());
         } else {
-            // MariaDB before 11.6 accepts an alias or an index hint only in the form for several tables.
+            // MariaDB before 11.6 accepts an alias or an index hint only in the multi-table DELETE syntax.
             boolean isShort =
                     sql.isPostgres() || (target.isBare() && target.alias().isEmpty());
             change = verb + (isShort ? "" : " " + target.qualifier()) + " FROM " + table;
@@ -57,7 +60,7 @@ final class TargetRows {
         return withoutAlias(new Query(sql.of(change + " WHERE " + condition), 0));
     }
 
-    /** The task for a statement with one source. */
+    /** Converts a single-table {@code DELETE} or {@code UPDATE} into a task for a job. */
     static Task task(Query query) {
         Source target = query.sources.get(0);
         if (!target.isBare() || !target.alias().isEmpty() || query.afterModifiers() > query.verb + 1) {
@@ -90,9 +93,9 @@ final class TargetRows {
     }
 
     /**
-     * The join without the target.
+     * Returns the {@code FROM} clause for the {@code EXISTS} subquery: all joined tables except the target table.
      *
-     * @param conditions gets those conditions of the join that have to be in the {@code WHERE}
+     * @param conditions receives the join conditions that must move into the subquery's {@code WHERE} clause
      */
     private static String otherSources(Query query, Source target, List<String> conditions) {
         Template sql = query.sql;
@@ -101,7 +104,8 @@ final class TargetRows {
             return sql.text(query.sources.get(1).start(), end);
         }
         if (query.sources.stream().anyMatch(source -> source.join() == Join.LEFT)) {
-            // An outer join needs a row on its left. A target that is missing in an outer join is not changed anyway.
+            // Replace the target table by a one-row derived table, because a LEFT JOIN needs a left side. If the target
+            // itself is left-joined, use an inner join, since a missing target row cannot be changed anyway.
             boolean isOuter = target.join() == Join.LEFT;
             return (sql.text(query.sources.get(0).start(), isOuter ? target.joinStart() : target.start())
                             + (isOuter ? " JOIN" : "") + " (SELECT 1 AS freno_row) AS freno_row "
@@ -120,7 +124,10 @@ final class TargetRows {
         return String.join(", ", others);
     }
 
-    /** Whether a condition certainly reads no other source. Outside of the subquery, it can use the target's index. */
+    /**
+     * Returns whether a condition certainly reads only the target table. Such a condition stays outside of the
+     * {@code EXISTS} subquery, where it can use the target table's indexes.
+     */
     private static boolean readsOnly(Query query, Span condition, Source target) {
         Template sql = query.sql;
         return IntStream.range(condition.start(), condition.end()).allMatch(i -> {
@@ -139,8 +146,8 @@ final class TargetRows {
     }
 
     /**
-     * Replaces the alias of a query's only source by the name of its table. Returns the query as it is if the name or
-     * the alias means something else in a subquery, or if the alias stands for the whole row.
+     * Replaces the alias of a query's only table by the table's name. Returns the query unchanged if the name or the
+     * alias means something else in a subquery, or if the alias is used as a whole-row reference.
      */
     static Query withoutAlias(Query query) {
         Template sql = query.sql;
@@ -171,7 +178,7 @@ final class TargetRows {
         return new Query(renamed, query.verb);
     }
 
-    /** A join in parentheses has no qualifier of its own, and can contain any. */
+    /** Returns whether a query may use this table name or alias. A parenthesised join is assumed to use any name. */
     private static boolean hasQualifier(Query query, String name) {
         return query.sources.stream()
                 .anyMatch(source -> query.isQualifier(name, source)
@@ -179,10 +186,10 @@ final class TargetRows {
     }
 
     /**
-     * Rewrites {@code WHERE id IN (SELECT id FROM t WHERE …)}, which is left of a loop's statement without its
-     * {@code LIMIT}, as the inner condition, so that the job needs no key list.
+     * Simplifies {@code WHERE id IN (SELECT id FROM t WHERE …)} to the inner condition, so that the job needs no key
+     * list. That pattern remains when the {@code LIMIT} is removed from the statement of a batching loop.
      *
-     * @param identifiers the columns, in lower case and without quotes, each of which identifies a row of the table
+     * @param identifiers the unquoted, lower-case names of the columns that each identify a row of the table
      */
     static Query withoutSelectOfOwnKeys(Query query, Set<String> identifiers) {
         Template sql = query.sql;

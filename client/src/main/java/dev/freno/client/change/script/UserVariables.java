@@ -9,14 +9,17 @@ import java.sql.Statement;
 import java.sql.Types;
 import java.util.regex.Pattern;
 
-/** The user variables of MySQL and MariaDB, such as {@code @cutoff}, which exist on one connection only. */
+/** Handles the user variables of MySQL and MariaDB, such as {@code @cutoff}, which are local to one connection. */
 final class UserVariables {
     private static final Pattern CONSTANT = Pattern.compile("NULL|-?[\\d.]++([eE][-+]?\\d++)?|X'\\p{XDigit}*+'"
             + "|CONVERT\\(X'\\p{XDigit}*+' USING \\w++\\) COLLATE \\w++");
 
     private UserVariables() {}
 
-    /** The variable that begins at a token, with its {@code @}; empty if none does, as in {@code @@sql_mode}. */
+    /**
+     * Returns the user variable that begins at a token, including its {@code @}; empty for any other token, including a
+     * system variable such as {@code @@sql_mode}.
+     */
     static String at(Template statement, int token) {
         if (statement.isPostgres()
                 || !statement.is(token, "@")
@@ -29,7 +32,7 @@ final class UserVariables {
         return statement.text(token, token + 1 + nameTokens);
     }
 
-    /** A constant with the value, the type and the collation that a variable has on this connection. */
+    /** Reads a user variable, and returns an SQL literal with the same value, type and collation. */
     static String constant(Connection connection, String variable) throws SQLException {
         String query = "SELECT %1$s, HEX(%1$s), CHARSET(%1$s), COLLATION(%1$s)".replace("%1$s", variable);
         try (Statement statement = connection.createStatement();
@@ -51,7 +54,10 @@ final class UserVariables {
         }
     }
 
-    /** Other accounts can write to {@code freno_jobs}, so a saved value must not be anything but a constant. */
+    /**
+     * Verifies that a saved variable value is a plain SQL literal. Other accounts can write to {@code freno_jobs}, and
+     * could otherwise inject SQL into the job.
+     */
     static String requireConstant(String saved) {
         if (!CONSTANT.matcher(saved).matches()) {
             throw new IllegalStateException("freno_jobs has a damaged value for a variable of this script: " + saved);
@@ -59,7 +65,7 @@ final class UserVariables {
         return saved;
     }
 
-    /** Refuses a statement with a variable that is {@code NULL} because the script does not set it. */
+    /** Refuses a statement that uses a user variable which the script has not set, and which would be {@code NULL}. */
     static void requireSet(Connection connection, Template statement, String earlierSettings) throws SQLException {
         for (int i = 0; i < statement.tokens.size(); i++) {
             String variable = at(statement, i);

@@ -6,22 +6,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Replaces the names that a {@code WITH} defines by subqueries, so that a statement begins with its verb. */
+/**
+ * Inlines common table expressions ({@code WITH}) as subqueries, so that a statement begins with {@code DELETE},
+ * {@code UPDATE} or {@code INSERT}.
+ */
 final class WithQueries {
     private static final Set<String> CHANGES = Set.of("DELETE", "UPDATE", "INSERT");
 
     /**
-     * One query of a {@code WITH}.
+     * One common table expression in a {@code WITH} clause.
      *
-     * @param name the position of its name
-     * @param open the position of the parenthesis before its body
-     * @param end the position after its body
+     * @param name the token index of the expression's name
+     * @param open the token index of the parenthesis before the expression's body
+     * @param end the token index after the expression's body
      */
     private record Definition(int name, int open, int end) {}
 
     private WithQueries() {}
 
-    /** Returns the statement as it is if it has no {@code WITH}, or one that changes rows. */
+    /**
+     * Inlines a statement's {@code WITH} clause. A statement without {@code WITH} is returned unchanged, and so is one
+     * with a data-modifying {@code WITH}, unless the main query only counts the changed rows.
+     */
     static Template inline(Template statement) {
         Template sql = statement;
         while (true) {
@@ -77,7 +83,10 @@ final class WithQueries {
         return definitions.stream().anyMatch(definition -> sql.is(definition.name() + 1, "("));
     }
 
-    /** Whether a query reads a table whose name a later query takes. Inlined, the query would read that later query. */
+    /**
+     * Returns whether a common table expression reads a real table that has the name of a later expression. After
+     * inlining, that name would wrongly refer to the later expression.
+     */
     private static boolean readsTableThatIsRedefined(Template sql, List<Definition> definitions) {
         return definitions.stream()
                 .anyMatch(later -> sql.tables().stream()
@@ -86,7 +95,7 @@ final class WithQueries {
                                 && isUseOf(sql, use, sql.unquoted(name(sql, later)))));
     }
 
-    /** Each use gets the whole {@code WITH}, since its queries can refer to themselves. */
+    /** Copies the whole {@code WITH} clause into each place that uses it, as is needed for recursive expressions. */
     private static Template inlineAll(Template sql, int with, List<Definition> definitions) {
         if (definitions.stream().anyMatch(definition -> sql.isKeyword(definition.open() + 1, CHANGES))) {
             return sql;
@@ -110,7 +119,8 @@ final class WithQueries {
     private static Template replaceUses(Template sql, int from, String name, String subquery) {
         Template replaced = sql;
         List<Template.Use> uses = sql.tables();
-        for (int i = uses.size() - 1; i >= 0; i--) { // from the end, so that earlier positions stay valid
+        // Replace from the end, so that the indexes of earlier tokens stay valid.
+        for (int i = uses.size() - 1; i >= 0; i--) {
             if (uses.get(i).at() >= from && isUseOf(sql, uses.get(i), sql.unquoted(name))) {
                 replaced = replaceUse(replaced, uses.get(i), subquery);
             }
@@ -118,7 +128,10 @@ final class WithQueries {
         return replaced;
     }
 
-    /** In PostgreSQL, the table that a statement changes is never a query of its {@code WITH}. */
+    /**
+     * Returns whether a table reference means the named common table expression. The target of an {@code INSERT}, and
+     * on PostgreSQL of an {@code UPDATE} or {@code DELETE}, is always a real table.
+     */
     private static boolean isUseOf(Template sql, Template.Use use, String name) {
         boolean isTarget = sql.is(use.at() - 1, "INTO")
                 || (sql.isPostgres() && (sql.is(use.at() - 1, "UPDATE") || sql.is(use.at() - 2, "DELETE")));
@@ -134,7 +147,8 @@ final class WithQueries {
     }
 
     /**
-     * {@code WITH d AS (DELETE … RETURNING …) SELECT count(*) FROM d} is that {@code DELETE}: freno prints the count.
+     * Reduces {@code WITH d AS (DELETE … RETURNING …) SELECT count(*) FROM d} to the plain {@code DELETE} (or
+     * {@code UPDATE}), because freno prints the row count anyway.
      */
     private static Template withoutCount(Template sql, Definition change) {
         String main = sql.text(change.end(), sql.tokens.size());
@@ -147,8 +161,9 @@ final class WithQueries {
     }
 
     /**
-     * Writes {@code WITH gone AS (DELETE … RETURNING …) INSERT … SELECT … FROM gone} as a copy and a delete, whose
-     * condition can read other rows of the table. Empty for other statements.
+     * Rewrites {@code WITH gone AS (DELETE … RETURNING …) INSERT … SELECT … FROM gone} as an {@code INSERT … SELECT}
+     * and a {@code DELETE}. In that form, the condition may read other rows of the table. Returns an empty list for
+     * other statements.
      */
     static List<String> asCopyAndDelete(Template sql) {
         List<Definition> definitions = sql.is(0, "WITH") ? definitions(sql, 0) : List.of();

@@ -1,6 +1,6 @@
 /**
- * A client for freno that needs nothing but the JDK. {@code java.sql} and Micrometer are for the packages that are named after them
- * only.
+ * The Java client for freno, which depends only on the JDK. The optional modules {@code java.sql} and Micrometer are
+ * needed only by the packages {@code dev.freno.client.jdbc} and {@code dev.freno.client.micrometer}.
  */
 @SuppressWarnings("requires-automatic")
 module dev.freno.client {

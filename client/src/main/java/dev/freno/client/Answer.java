@@ -170,14 +170,14 @@ public final class Answer {
         return (status == OK || status == TOO_MANY_REQUESTS) && !WRONG_NAME.contains(reason());
     }
 
-    /** Returns whether freno decided the check, which is false if there was no response or no leader. */
+    /** Returns whether freno allowed or refused the check; false if no node responded or the group had no leader. */
     boolean isVerdict() {
         return status != 0 && !NO_LEADER.equals(text("Reason", ""));
     }
 
     /**
-     * Returns whether the check should be retried on another node. Besides a missing verdict, this covers the original
-     * freno, whose followers return 404 for all stores.
+     * Returns whether the check should be retried on another node: if no node responded, if the group had no leader, or
+     * after a plain 404, which the followers of the original freno return for every store.
      */
     boolean shouldRetryOnOtherNode() {
         return !isVerdict() || (status == NOT_FOUND && !body.containsKey("Reason"));

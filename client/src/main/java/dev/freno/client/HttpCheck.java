@@ -22,7 +22,7 @@ final class HttpCheck extends CompletableFuture<Answer> {
     private final long askedNanos = System.nanoTime();
     private volatile @Nullable CompletableFuture<?> request;
 
-    /** Prepares the check, which is not sent before {@link #start}. */
+    /** Creates an HTTP check. The request is not sent until {@link #start} is called. */
     HttpCheck(HttpTransport servers, CheckRequest checkRequest, Duration wait) {
         this.servers = servers;
         this.checkRequest = checkRequest;
@@ -48,7 +48,10 @@ final class HttpCheck extends CompletableFuture<Answer> {
         }
     }
 
-    /** Returns the start of an outage. The time for which the server was allowed to hold the request does not count. */
+    /**
+     * Returns the time since which a response has been overdue, which marks the start of an outage. The time for which
+     * the server was allowed to hold the request (long polling) does not count.
+     */
     static long missingSince(long askedNanos, Duration wait, long now) {
         return askedNanos + Math.min(now - askedNanos, wait.toNanos());
     }

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 
 /**
  * Sends checks over HTTP to the nodes of a freno group. A check goes to the node that responded last, and is retried
- * once on the next node if the first gives no verdict.
+ * once on the next node if the first node does not respond or has no leader.
  *
  * <p>Thread-safe. The threads of the JDK's HTTP client end when this object is no longer referenced.
  */
@@ -133,8 +133,8 @@ final class HttpTransport implements CheckTransport {
     }
 
     /**
-     * Sends trial checks in the background until the outage ends, as often as {@link Outage} allows. A job may work for
-     * minutes between two checks, and only keeps failing open if the outage is known to have continued meanwhile.
+     * Keeps sending trial checks in the background until an outage ends. A job may work for minutes between two checks,
+     * and the client only continues to fail open if it has observed that the outage lasted all that time.
      */
     private static void retryInBackground(WeakReference<HttpTransport> servers, CheckRequest checkRequest) {
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> {
@@ -180,7 +180,8 @@ final class HttpTransport implements CheckTransport {
         try {
             return http.sendAsync(request.build(), response -> new BoundedBody());
         } catch (RejectedExecutionException stopped) {
-            return CompletableFuture.failedFuture(stopped); // newer JDKs also return a failed future here
+            // Report a stopped HTTP client as a failed future, as newer JDKs do.
+            return CompletableFuture.failedFuture(stopped);
         }
     }
 

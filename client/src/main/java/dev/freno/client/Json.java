@@ -36,7 +36,7 @@ final class Json {
         if (json.position < text.length() || !(value instanceof Map<?, ?>)) {
             throw json.unexpected();
         }
-        @SuppressWarnings("unchecked") // this parser creates only maps with string keys
+        @SuppressWarnings("unchecked") // The cast is safe, because this parser creates only maps with string keys.
         Map<String, Object> object = (Map<String, Object>) value;
         return object;
     }

@@ -13,12 +13,15 @@ final class Pace {
     private static final double FULL_SPEED_UP_TO = 0.5;
     private static final double MIN_SPEED = 0.1;
 
-    /** The cap on the chunk duration used to compute a pause. A job that took longer was not only writing. */
+    /**
+     * The maximum chunk duration from which a pause is computed. A longer chunk probably included work other than
+     * writes.
+     */
     private static final long LONGEST_CHUNK_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**
-     * The time in which a job doubles its speed again after an overload has cut the speed to 30%. The ramp is needed
-     * because a replica that has caught up may still be slow, and its lag only shows that after too much was written.
+     * After an overload has cut a job's speed to 30%, the speed doubles at this interval. The gradual ramp is needed
+     * because a replica that has caught up may still be slow, which its lag shows only after too much has been written.
      */
     private static final double DOUBLING_NANOS = Duration.ofMillis(800).toNanos();
 

@@ -29,7 +29,7 @@ final class Permission extends CompletableFuture<Void> {
     private volatile @Nullable Answer waitReason;
 
     /**
-     * Prepares the permission. No check is sent before {@link #ask()}.
+     * Creates a pending permission to write. No check is sent until {@link #ask()} is called.
      *
      * @param pace computes the pause when a store is near its threshold, or null for no pauses
      * @param chunkNanos the duration of the previous chunk

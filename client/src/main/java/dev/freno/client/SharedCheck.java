@@ -24,7 +24,7 @@ final class SharedCheck {
 
     private static final double BUSY_LOAD = 0.05;
 
-    /** The delay that each further thread sharing a response adds before the next request, up to 100 ms in total. */
+    /** Each additional thread that shares a response delays the next request to freno by this time, up to 100 ms. */
     private static final long GAP_PER_THREAD_NANOS = Duration.ofMillis(10).toNanos();
 
     private static final long GAP_NANOS = Duration.ofMillis(100).toNanos();

@@ -76,7 +76,10 @@ final class SharedWait {
         return over;
     }
 
-    /** Joins the wait. One thread receives the permission; the others receive an empty result in turn, and recheck. */
+    /**
+     * Adds the calling thread to the shared wait. When the wait ends, one thread receives the permission; the other
+     * threads receive an empty result one after another, and must check again.
+     */
     CompletableFuture<Optional<Answer>> join() {
         CompletableFuture<Optional<Answer>> waiter = new CompletableFuture<>();
         if (!addWaiter(waiter)) {
@@ -206,7 +209,7 @@ final class SharedWait {
         }
     }
 
-    /** Logs that a job continues, if its wait was logged. Otherwise logs an hourly summary if short waits add up. */
+    /** Logs the end of a wait whose start was logged. Otherwise logs an hourly summary if many short waits add up. */
     private void logEnd(long nowNanos) {
         boolean isSummaryDue = held.isSummaryDue(nowNanos);
         if (!loggedReason.isEmpty()) {

@@ -5,8 +5,9 @@ import dev.freno.client.jdbc.ChunkedJob;
 import java.sql.DriverManager;
 
 /**
- * Moves old orders to another table, on MySQL, MariaDB or PostgreSQL. When it is killed and started again, it goes on where it was.
- * FRENO_STORE is for example mysql/main1 or postgresql/orders.
+ * Example: moves old orders to an archive table, on MySQL, MariaDB or PostgreSQL. If the program is killed and started
+ * again, it resumes from its checkpoint. Set the environment variable FRENO_STORE to a store such as mysql/main1 or
+ * postgresql/orders.
  */
 public final class ArchiveInChunks {
 

@@ -7,7 +7,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** The lines that a job needs: a permission before each chunk. */
+/** Example: the minimal throttled job, which waits for freno's permission before deleting each chunk. */
 public final class DeleteInALoop {
 
     public static void main(String[] args) throws Exception {
@@ -22,11 +22,14 @@ public final class DeleteInALoop {
         } while (deleted > 0);
     }
 
-    /** On a new connection: the server may close one that is idle during a long wait. An application takes it from its pool. */
+    /**
+     * Deletes one chunk on a new connection, because the server may close a connection that is idle during a long wait.
+     * A real application would take the connection from its pool.
+     */
     private static int deleteChunk() throws SQLException {
         try (Connection connection = DriverManager.getConnection(System.getenv("DB_URL"));
                 Statement statement = connection.createStatement()) {
-            // An ORDER BY id would have MariaDB sort all old orders for each chunk, if there is an index on created.
+            // Omit ORDER BY id: with an index on the column created, MariaDB would sort all old orders for each chunk.
             return statement.executeUpdate("DELETE FROM orders WHERE created < '2020-01-01' LIMIT 500");
         }
     }

@@ -3,7 +3,7 @@ package com.example;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-/** Runs the job of {@link CancelJob}, then the loop of {@link Purge}, and ends. */
+/** Example application: runs the Spring Batch job {@link CancelJob}, then the loop in {@link Purge}, and exits. */
 @SpringBootApplication
 public class Application {
 

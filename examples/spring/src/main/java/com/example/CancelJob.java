@@ -19,14 +19,14 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.transaction.PlatformTransactionManager;
 
-/** A job of Spring Batch that cancels orders which were never paid, and asks between its chunks. */
+/** Example: a Spring Batch job that cancels unpaid orders, and waits for freno's permission between chunks. */
 @Configuration
 public class CancelJob {
 
     @Bean
     Job cancelUnpaid(JobRepository jobs, Step cancel) {
         return new JobBuilder("cancel-unpaid", jobs)
-                .incrementer(new RunIdIncrementer()) // else it would run only once
+                .incrementer(new RunIdIncrementer()) // Without a new run id, Spring Batch would run the job only once.
                 .start(cancel)
                 .build();
     }
@@ -47,7 +47,10 @@ public class CancelJob {
                 .build();
     }
 
-    /** By pages of one chunk, which are read after the wait. A cursor would hold its connection meanwhile, and return old rows. */
+    /**
+     * Reads unpaid orders one page per chunk, after the wait for freno's permission. A cursor would hold its connection
+     * during the wait, and return stale rows.
+     */
     @Bean
     JdbcPagingItemReader<Long> unpaid(DataSource database) throws Exception {
         return new JdbcPagingItemReaderBuilder<Long>()
@@ -62,7 +65,7 @@ public class CancelJob {
                 .build();
     }
 
-    /** Leaves out orders that were paid since they were read. */
+    /** Cancels the orders of a chunk, except for orders that have been paid since they were read. */
     @Bean
     JdbcBatchItemWriter<Long> cancelled(DataSource database) {
         return new JdbcBatchItemWriterBuilder<Long>()

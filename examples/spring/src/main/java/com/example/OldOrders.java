@@ -5,7 +5,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Deletes a chunk at a time; each call waits for its permission, before its transaction begins. */
+/** Example: deletes one chunk of old orders per call. Each call waits for freno before its transaction begins. */
 @Component
 public class OldOrders {
     private final JdbcClient database;

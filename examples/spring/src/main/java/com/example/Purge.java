@@ -4,7 +4,7 @@ import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.stereotype.Component;
 
-/** The loop around {@link OldOrders#deleteChunk}. */
+/** Example: calls {@link OldOrders#deleteChunk} in a loop until no old orders are left. */
 @Component
 public class Purge implements ApplicationRunner {
     private final OldOrders orders;

@@ -1,6 +1,7 @@
 /**
- * The engine of {@code freno change} and {@code ChunkedJob}, which changes many rows in small transactions while others
- * write to the same tables. It is internal to the client's jar. Begin with {@link dev.freno.client.change.ChangeJob}.
+ * The engine of {@code freno change} and {@code ChunkedJob}, which changes many rows in small transactions while
+ * applications write to the same tables. This package is internal to the client's jar. Start with
+ * {@link dev.freno.client.change.ChangeJob}.
  *
  * <pre>
  * statement ─► sql/ ─────► plan/ ──────────► chunk/ ─────────► checkpoint/
@@ -8,7 +9,7 @@
  *              dialects    changed; refusals  one transaction   freno_jobs
  * </pre>
  *
- * <p>One chunk of a purge is one transaction:
+ * <p>Each chunk of a purge is one transaction, which also updates the job's checkpoint:
  *
  * <pre>{@code
  * DELETE FROM orders WHERE (created < '2021-01-01') AND (id > 4000 AND id <= 5120);
@@ -16,7 +17,7 @@
  * COMMIT;
  * }</pre>
  *
- * <p>{@code docs/change.md} states the five properties that each job has.
+ * <p>{@code docs/change-guarantees.md} describes what every job guarantees.
  */
 @NullMarked
 package dev.freno.client.change;

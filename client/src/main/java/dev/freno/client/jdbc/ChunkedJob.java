@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A large {@code UPDATE}, {@code DELETE} or copy within a MySQL, MariaDB or PostgreSQL server, done in small
+ * Runs a large {@code UPDATE}, {@code DELETE} or {@code INSERT … SELECT} on MySQL, MariaDB or PostgreSQL in small
  * transactions:
  *
  * <pre>{@code
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *         .run("DELETE FROM orders WHERE created < '2020-01-01' AND {chunk}");
  * }</pre>
  *
- * <p>The job asks freno before each chunk, outside of transactions, and adapts the size of the chunks to a time. Rows
- * that are added or begin to match while the job runs may be left out.
+ * <p>The job waits for freno's permission before each chunk, outside of transactions, and adapts the chunk size to a
+ * target duration. Rows that are inserted or begin to match while the job runs may be missed.
  *
  * <p>Immutable and thread-safe.
  */
@@ -57,29 +57,31 @@ public final class ChunkedJob {
     /**
      * Creates a job that splits this table into chunks.
      *
-     * @param table its name, as {@code schema.table} if the connections are to another schema. It can be quoted as in a
-     *     statement, and must be if it contains a dot. The table needs a primary key, of one column or several
+     * @param table the table's name, as {@code schema.table} if the connections use another schema. The name can be
+     *     quoted as in SQL, and must be quoted if it contains a dot. The table needs a primary key of one or more
+     *     columns
      */
     public static ChunkedJob on(String table, ConnectionSource connections, Throttler throttler) {
         return new ChunkedJob(table, connections, throttler, null, CHUNK_TIME, null);
     }
 
     /**
-     * Keeps a checkpoint in the table {@code freno_jobs}, in the transaction of each chunk. The job then resumes after an
-     * abort, and does each chunk exactly once, even if two processes run it at the same time.
+     * Returns a job that saves a checkpoint under this name in the table {@code freno_jobs}, in the transaction of each
+     * chunk. Such a job resumes after an interruption, and executes each chunk exactly once, even if two processes run
+     * the job at the same time.
      *
-     * <p>A job that has finished under a name is not done again: {@link #run} then reports no chunk. A job that runs
-     * each night needs a name with the date, or no name.
+     * <p>A job that has finished under a name is never repeated: {@link #run} then reports zero chunks. A job that runs
+     * every night needs a name that contains the date, or no name.
      *
-     * @param other up to 128 characters
+     * @param other the job's name, of up to 128 characters
      */
     public ChunkedJob withName(String other) {
         return new ChunkedJob(table, connections, throttler, other, chunkTime, listener);
     }
 
     /**
-     * Sets how long a chunk should take; the default is 50 ms. Each chunk delays the replicas by about that time, and a
-     * slow replica by a multiple of it.
+     * Returns a job with this target duration per chunk; the default is 50 ms. Each chunk delays the replicas by about
+     * that duration, and a slow replica by a multiple of that duration.
      */
     public ChunkedJob withChunkTime(Duration other) {
         if (other.isNegative() || other.isZero()) {
@@ -88,28 +90,32 @@ public final class ChunkedJob {
         return new ChunkedJob(table, connections, throttler, name, other, listener);
     }
 
-    /** Reports the progress to a listener after each chunk. Without a listener, it is logged every 30 seconds. */
+    /**
+     * Returns a job that reports its progress to a listener after each chunk. By default, the progress is logged every
+     * 30 seconds.
+     */
     public ChunkedJob withListener(Consumer<Progress> other) {
         return new ChunkedJob(table, connections, throttler, name, chunkTime, other);
     }
 
     /**
-     * Runs the job, and returns when it is finished. A chunk is retried after a deadlock or a lost connection.
+     * Runs the job, and returns when the job is finished. A chunk is retried after a deadlock or a lost connection.
      *
-     * <p>If nobody else writes, the tables end up as after the plain statements without {@code {chunk}}. The condition
-     * is tested again in each chunk, so a row stays if your application has changed it so that it no longer matches.
+     * <p>If no other session writes, the result is the same as that of the statements without {@code {chunk}}. The
+     * condition is tested in each chunk, so a row is skipped if your application has changed the row and it no longer
+     * matches.
      *
-     * @param statements what to do with each chunk, in one transaction: {@code {chunk}} stands for the condition on its
-     *     rows, and must be in each of them. Put a condition with {@code OR} into parentheses:
-     *     {@code WHERE (a OR b) AND {chunk}}. If other tables of the statement have columns of the same name as the
-     *     key, add the table's alias: {@code o.{chunk}}. To move rows, give an {@code INSERT … SELECT} and a
-     *     {@code DELETE}
-     * @throws IllegalArgumentException if a statement would change rows outside of its chunk, or others than the plain
-     *     one
-     * @throws IllegalStateException if the job is finished, but had to leave out rows that may match. The message has
-     *     the reason
-     * @throws SQLException if a statement is wrong, or fails again and again. The chunks before it are done
-     * @throws InterruptedException if the thread is interrupted, between two chunks
+     * @param statements the statements to execute for each chunk, in one transaction. Each statement must contain
+     *     {@code {chunk}}, which stands for the condition that selects the chunk's rows. Put a condition with
+     *     {@code OR} into parentheses: {@code WHERE (a OR b) AND {chunk}}. If another table in the statement has a
+     *     column with the same name as the key, add the table's alias: {@code o.{chunk}}. To move rows, pass an
+     *     {@code INSERT … SELECT} and a {@code DELETE}
+     * @throws IllegalArgumentException if a statement would change rows outside of its chunk, or different rows than it
+     *     would without chunks
+     * @throws IllegalStateException if the job is finished, but had to skip rows that may match; the message gives the
+     *     reason
+     * @throws SQLException if a statement is invalid or keeps failing; earlier chunks stay committed
+     * @throws InterruptedException if the thread is interrupted between two chunks
      */
     public Progress run(String... statements) throws SQLException, InterruptedException {
         long began = System.nanoTime();
@@ -154,12 +160,12 @@ public final class ChunkedJob {
     }
 
     /**
-     * Tries the statements with a chunk of the table, once the app may write, and rolls back what they have changed.
+     * Performs a dry run: waits for permission to write, executes the statements for a few chunks, and rolls back.
      *
-     * @param statements as for {@link #run}
-     * @throws IllegalArgumentException if a statement would change rows outside of its chunk, or if the table cannot
-     *     roll back
-     * @throws SQLException if a statement is wrong
+     * @param statements the statements, as for {@link #run}
+     * @throws IllegalArgumentException if a statement would change rows outside of its chunk, or if the table's storage
+     *     engine cannot roll back
+     * @throws SQLException if a statement is invalid
      */
     public Trial tryOut(String... statements) throws SQLException, InterruptedException {
         throttler.awaitPermission(Duration.ZERO);
@@ -193,7 +199,7 @@ public final class ChunkedJob {
                 job, done.chunks(), done.seen(), done.about(), done.changed(), done.place(), time, done.isLast());
     }
 
-    /** Logs the progress every 30 seconds, and at the end. */
+    /** The default progress listener, which logs the job's progress every 30 seconds and at the end. */
     private static final class LoggedProgress implements Consumer<Progress> {
         private Duration next = LOG_PAUSE;
 

@@ -1,7 +1,9 @@
 /**
- * Big changes to one table, done in small ones. Begin with {@link dev.freno.client.jdbc.ChunkedJob}.
+ * Runs a large change to one table in small, throttled transactions. Start with
+ * {@link dev.freno.client.jdbc.ChunkedJob}.
  *
- * <p>The table is walked along its primary key. Each chunk is a transaction, which also holds how far the job is.
+ * <p>The table is split into chunks by its primary key. Each chunk is one transaction, which also saves the checkpoint
+ * of a named job.
  */
 @NullMarked
 package dev.freno.client.jdbc;

@@ -28,7 +28,7 @@ public final class ThrottleMetrics implements ThrottleListener {
     private final MeterRegistry registry;
 
     /** Creates a listener that records its metrics in the given Micrometer registry. */
-    @SuppressWarnings("exports") // Micrometer is optional, but every caller of this constructor has it
+    @SuppressWarnings("exports") // Micrometer is an optional dependency, but any caller of this constructor has it.
     public ThrottleMetrics(MeterRegistry registry) {
         this.registry = registry;
     }

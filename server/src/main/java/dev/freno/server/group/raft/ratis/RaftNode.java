@@ -55,8 +55,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
-    // The TLS handshake timeout of the raft port. A client that never completes its handshake occupies a connection for
-    // this long.
+    // The gRPC handshake timeout of the raft port. A client that never completes its handshake occupies a
+    // connection for this long.
     private static final int HANDSHAKE_SECONDS = 20;
     private static final long SNAPSHOT_TIMEOUT_MILLIS = 30_000;
 

@@ -58,8 +58,8 @@ public final class ChunkedJob {
      * Creates a job that splits this table into chunks.
      *
      * @param table the table's name, as {@code schema.table} if the connections use another schema. The name can be
-     *     quoted as in SQL, and must be quoted if it contains a dot. The table needs a primary key of one or more
-     *     columns
+     *     quoted as in SQL, and must be quoted if it contains a dot. Most jobs need a primary key, or a unique key
+     *     whose columns are {@code NOT NULL}
      */
     public static ChunkedJob on(String table, ConnectionSource connections, Throttler throttler) {
         return new ChunkedJob(table, connections, throttler, null, CHUNK_TIME, null);

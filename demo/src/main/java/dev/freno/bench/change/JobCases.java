@@ -156,8 +156,8 @@ final class JobCases {
         if (schema.hasIndexes() && dice.oneIn(4)) {
             return Reads.AN_INDEX;
         }
-        // Avoid conditions on the orders table for jobs with two statements or copies: the second statement would
-        // evaluate the condition against already changed rows.
+        // Copies and deletes with items get no condition that reads other orders. In a job with two plain statements,
+        // the second statement would evaluate such a condition against already changed rows.
         boolean allowsOwnTable = action != Action.DELETE_WITH_ITEMS && action != Action.COPY;
         // A table without a key allows no key list, so freno must refuse a condition that reads the job's own table.
         return allowsOwnTable && dice.between(1, schema.key() == Schema.Key.NONE ? 30 : 5) <= 2

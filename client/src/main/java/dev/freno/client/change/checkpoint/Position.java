@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job's position in its table, and the row counts of all its runs. The format of {@code at} and {@code end} depends
- * on the job's chunker; usually both are encoded keys.
+ * A job's position in its table, and the row counts of all its runs. The format of {@code doneTo} and {@code end}
+ * depends on the job's chunker; usually both are encoded keys.
  *
  * <p>Immutable.
  *

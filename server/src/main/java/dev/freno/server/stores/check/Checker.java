@@ -50,8 +50,8 @@ public final class Checker {
     }
 
     /**
-     * Redirects a check to the fallback store if the requested store is not configured; otherwise returns it unchanged.
-     * All other methods expect a request that has been resolved in this way.
+     * Redirects a check to the fallback store if the store that the check names is not configured; otherwise returns
+     * the check unchanged. The other methods of this class expect a check that has passed through this method.
      */
     public CheckRequest resolved(CheckRequest request) {
         String fallback = stores.fallback(request.storeType());
@@ -62,7 +62,10 @@ public final class Checker {
                 : request.answeredBy(fallback);
     }
 
-    /** Resolves a check's store again after a reload, because the requested store may be configured now. */
+    /**
+     * Looks up a waiting check's store again. After a reload, a check that went to the fallback store may have a store
+     * of its own.
+     */
     CheckRequest resolvedAgain(CheckRequest check) {
         return resolved(check.answeredBy(check.askedName()));
     }
@@ -84,15 +87,17 @@ public final class Checker {
         Moment now = moments.now();
         boolean must = store.needsNewReadings(request.threshold(), now.nanos());
         for (LiveStore other : others.values()) {
-            // no short circuit: the call also wakes each required store
+            // Call this for every required store even if the result is already true, because the call wakes a dormant
+            // store.
             must |= other.needsNewReadings(null, now.nanos());
         }
         return must && !isRefusedAnyway(request, store, now);
     }
 
     /**
-     * Returns whether a check is refused whatever the readings are. A throttle with a ratio below 1 does not count,
-     * because its random draw happens only once, when the check is decided.
+     * Returns whether a check will be refused whatever the metrics are, for example because its app is fully throttled.
+     * A throttle with a ratio below 1 does not count, because the random number is drawn only once, when the check is
+     * decided.
      */
     private boolean isRefusedAnyway(CheckRequest request, LiveStore store, Moment now) {
         if (request.app().isEmpty() || (request.lowPriority() && store.isLowPriorityMarked(now.nanos()))) {
@@ -118,7 +123,10 @@ public final class Checker {
         return all;
     }
 
-    /** Records that a client wants the store's load, so that probes become more frequent. Once a second is enough. */
+    /**
+     * Records that a client has requested the store's load (how close its metrics are to their thresholds), which makes
+     * probes more frequent for a while. One call per second is enough.
+     */
     public void loadAsked(CheckRequest request, Moment now) {
         LiveStore store = store(request);
         if (store != null) {
@@ -127,7 +135,7 @@ public final class Checker {
         }
     }
 
-    /** Returns the registry of checks that are waiting to be allowed. */
+    /** Returns the counts, by store and app, of the checks that are waiting to be allowed. */
     public Waiting waiting() {
         return waiting;
     }
@@ -157,8 +165,8 @@ public final class Checker {
     }
 
     /**
-     * Returns a generator that repeats one random number, so that a waiting check gets the same result from a
-     * throttle's ratio each time it is decided.
+     * Returns a random generator that always repeats one number. A waiting check uses it so that a partial throttle,
+     * such as a ratio of 0.5, gives the same result each time the check is decided again.
      */
     public RandomGenerator draw() {
         long drawn = chance.nextLong();
@@ -179,7 +187,10 @@ public final class Checker {
         return check(request, now, chance);
     }
 
-    /** Decides a check with the given random generator, which a waiting check gets from {@link #draw}. */
+    /**
+     * Decides a check, using the given random generator for partial throttles. A waiting check gets its generator from
+     * {@link #draw}.
+     */
     public Verdict check(CheckRequest request, Moment now, RandomGenerator draw) {
         LiveStore store = store(request);
         Evidence evidence = evidence(request, store, store == null ? null : store.state(), Map.of(), now);
@@ -190,7 +201,10 @@ public final class Checker {
         return verdict;
     }
 
-    /** Blocks low-priority checks on each store that itself refused this check, including required stores. */
+    /**
+     * After a refused check, blocks low-priority checks for a while on each store whose own metrics caused the refusal,
+     * including required stores.
+     */
     private void blockLowPriority(LiveStore store, CheckRequest request, Verdict verdict, Moment now) {
         if (Decision.marksLowPriority(request, verdict)) {
             store.markLowPriority(now.nanos());
@@ -226,7 +240,8 @@ public final class Checker {
                 others.put(name, new Evidence.RequiredStore(other, false, !unhealthyElsewhere.contains(name))));
         Evidence evidence =
                 new Evidence(true, true, store, false, !unhealthyElsewhere.contains(key), Rules.NONE, now, others);
-        // Use a client's write check, because internal checks ignore the share domain.
+        // Evaluate the store as a client's write check. An internal check would ignore what the other leaders of the
+        // share domain report about the store.
         CheckRequest check = CheckRequest.write(AppName.SELF_CHECK, key.type(), key.name());
         Verdict verdict = Decision.decide(check, evidence, LET_THROUGH);
         if (verdict instanceof Verdict.Measured measured) {
@@ -340,7 +355,10 @@ public final class Checker {
             Verdict verdict,
             @Nullable Throttle rule,
             @Nullable Exemption exemption) {
-        /** Returns whether the throttle refuses only a random share of such checks. */
+        /**
+         * Returns whether the app's throttle has a ratio between 0 and 1, so that it refuses only a random share of the
+         * checks.
+         */
         public boolean isDrawn() {
             return rule != null && rule.ratio() > 0 && rule.ratio() < 1;
         }

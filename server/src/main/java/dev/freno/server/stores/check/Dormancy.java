@@ -20,27 +20,28 @@ public record Dormancy(Duration after, Duration wakeLimit, boolean sharesHealth)
     public static final Duration AFTER = Duration.ofSeconds(60);
 
     /**
-     * The longest wait of a check that wakes a dormant store. It allows for a new database connection, and is below the
-     * timeouts of clients (half a second or more) and of forwarding nodes (one second).
+     * The longest time for which a check waits while it wakes a dormant store. The time is enough for a new database
+     * connection, and is below the timeouts of clients (half a second or more) and of forwarding nodes (one second).
      */
     public static final Duration WAKE_LIMIT = Duration.ofMillis(400);
 
     private static final Logger LOG = LoggerFactory.getLogger(Dormancy.class);
 
-    /** The dormancy settings of a node without a share domain. */
+    /** The default settings for dormant stores, on a node without a {@code ShareDomain}. */
     public static final Dormancy DEFAULT = new Dormancy(AFTER, WAKE_LIMIT, false);
 
-    /** Returns a copy of these settings for a node with or without a share domain. */
+    /** Returns a copy of these settings that records whether the node belongs to a {@code ShareDomain}. */
     public Dormancy sharingHealth(boolean shares) {
         return new Dormancy(after, wakeLimit, shares);
     }
 
-    /** Creates the tracker of checks and dormancy for a new store. */
+    /** Creates, for a new store, the object that records its checks and decides when the store becomes dormant. */
     public FreshReadings of(StoreConfig store, long nowNanos) {
         if (sharesHealth || !sleeps(store)) {
             return new FreshReadings();
         }
-        // If a check waited longer than readings stay fresh, the first readings would be stale when the last arrives.
+        // Limit the wait of a check to the time for which a reading stays valid. Otherwise the first host's reading
+        // could expire before the last host's reading arrives.
         long fresh = store.spec().metrics().stream()
                 .mapToLong(MetricSpec::freshnessNanos)
                 .min()
@@ -49,7 +50,10 @@ public record Dormancy(Duration after, Duration wakeLimit, boolean sharesHealth)
         return new FreshReadings(after, limit, nowNanos);
     }
 
-    /** Returns whether a store can become dormant, which requires a dormant probe interval above the normal one. */
+    /**
+     * Returns whether a store is probed less often while no client checks it, which is the case if
+     * {@code DormantProbeMillis} is longer than the normal probe interval.
+     */
     public static boolean sleeps(StoreConfig store) {
         return store.probe().dormant().compareTo(store.probe().interval()) > 0;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The store is dormant. All checks wait.
- *   <li>This node has just become the leader. A check waits unless the old readings prove its answer.
+ *   <li>This node has just become the leader. A check waits unless the old readings are enough to allow it.
  *   <li>A read check has a lower threshold than recent ones. It waits unless the readings prove that threshold.
  * </ul>
  *
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Checks call this class on any thread, at the cost of a few volatile reads. Some methods require the store's lock.
  */
 public final class FreshReadings implements Schedule.Demand {
-    /** For how long a check's custom threshold affects the probe rate after its last use. */
+    /** For how long a store is probed more often after a check has used a custom threshold below the configured one. */
     static final Duration KEPT = Duration.ofMinutes(1);
 
-    /** For how long a request for the store's load keeps the probe rate high. */
+    /** For how long a store is probed more often after a client has requested the store's load. */
     private static final Duration LOAD_KEPT = Duration.ofSeconds(10);
 
     /** The longest time that a read check with a low threshold waits for newer readings. */
@@ -45,12 +45,15 @@ public final class FreshReadings implements Schedule.Demand {
      */
     private static final long NOTE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** The start time of a round of probes that has not begun, which is later than any reading. */
+    /** Marks a round of probes that has not started yet. As a start time, this value is later than any reading. */
     private static final long NOT_YET = Long.MAX_VALUE;
 
     private static final CompletionStage<Void> NOW = CompletableFuture.completedStage(null);
 
-    /** Selects which checks wait for a round of probes. */
+    /**
+     * Selects which checks must wait for an extra round of probes: those with a custom threshold, those that the old
+     * readings cannot decide, or all.
+     */
     private enum WaitingScope {
         THOSE_WITH_A_THRESHOLD,
         THOSE_WITHOUT_PROOF,
@@ -96,7 +99,7 @@ public final class FreshReadings implements Schedule.Demand {
      * @param atNanos when a check last used the threshold; updated only occasionally
      */
     private record AskedThreshold(double threshold, long sinceNanos, long atNanos) {
-        /** Returns whether the threshold is so new that the readings may date from a slower probe rate. */
+        /** Returns whether checks began to use this threshold so recently that probes have not sped up for it yet. */
         boolean isNew(long nowNanos) {
             return nowNanos - sinceNanos < LIMIT.toNanos();
         }
@@ -110,13 +113,13 @@ public final class FreshReadings implements Schedule.Demand {
         }
     }
 
-    /** Creates the tracker for a store that never becomes dormant. */
+    /** Creates the tracker of recent checks for a store that never becomes dormant. */
     public FreshReadings() {
         this(null, Dormancy.WAKE_LIMIT, 0);
     }
 
     /**
-     * Creates the tracker for a store that is awake at the given instant.
+     * Creates the tracker of recent checks for a store that is not dormant at the given instant.
      *
      * @param dormantAfter the time without checks after which the store becomes dormant; null for never
      * @param wakeLimit the longest wait of a check that wakes the store
@@ -167,7 +170,8 @@ public final class FreshReadings implements Schedule.Demand {
         return threshold != null
                 && state.aggregates().getFirst() instanceof Aggregate.Collected first
                 && nowNanos <= first.staleAfterNanos()
-                // Only a lag has an oldest reading that bounds its growth. Other metrics do not wait.
+                // Only a replication lag has an upper bound that grows with the age of the reading, and that a newer
+                // reading can lower. Checks do not wait for other metrics.
                 && first.oldest() != null
                 && first.oldest().atMost(nowNanos) > threshold
                 && (first.value() <= threshold || lowest.isNew(nowNanos))
@@ -175,7 +179,8 @@ public final class FreshReadings implements Schedule.Demand {
     }
 
     /**
-     * Triggers a probe of all hosts unless one began a moment ago, and returns whether the check should wait for it.
+     * Triggers a probe of all hosts, unless such a round began in the last 100 ms, and returns whether the check should
+     * wait for the new readings.
      */
     private boolean requestNewerReadings(@Nullable ProbeRound last, long nowNanos) {
         if (last != null && nowNanos - last.sinceNanos() < LIMIT.toNanos()) {
@@ -196,7 +201,7 @@ public final class FreshReadings implements Schedule.Demand {
         }
     }
 
-    /** Starts a round of probes, and returns false if another thread started one first. */
+    /** Starts an extra round of probes for waiting checks, and returns false if another thread started one first. */
     private boolean beginProbeRound(@Nullable ProbeRound last, WaitingScope who, Duration limit, long nowNanos) {
         ProbeRound begun = new ProbeRound(who, nowNanos, limit);
         if (!latest.compareAndSet(last, begun)) {
@@ -238,7 +243,10 @@ public final class FreshReadings implements Schedule.Demand {
         }
     }
 
-    /** Makes checks wait for new readings on a new leader, which probed slowly until now. Requires the store's lock. */
+    /**
+     * Called when this freno node becomes the leader. Makes checks wait for new readings, because the node probed only
+     * slowly as a follower. Requires the store's lock.
+     */
     public void leadershipBegins(long nowNanos) {
         askedNanos = nowNanos;
         boolean begun = false;
@@ -251,8 +259,9 @@ public final class FreshReadings implements Schedule.Demand {
     }
 
     /**
-     * Records that this node is a follower and probes slowly. Checks are set to wait already, because they may see
-     * regained leadership before the store does. Requires the store's lock.
+     * Records that this freno node has become a follower, and probes slowly. Checks are already marked as having to
+     * wait for new readings, because if the node becomes the leader again, a check can arrive before the store is
+     * notified. Requires the store's lock.
      */
     public void leadershipEnds() {
         ProbeRound last = latest.get();
@@ -268,7 +277,8 @@ public final class FreshReadings implements Schedule.Demand {
      * Makes the store dormant if no check has come for long enough, and returns true if so. Requires the store's lock.
      */
     public boolean fallAsleep(long nowNanos) {
-        // The time of the last check is approximate. Add that margin, so that a busy store never becomes dormant.
+        // The time of the last check is recorded only about once a second. Add that margin, so that a busy store never
+        // becomes dormant.
         if (dormantAfter == null || nowNanos - askedNanos < dormantAfter.toNanos() + noteNanos()) {
             return false;
         }
@@ -300,14 +310,18 @@ public final class FreshReadings implements Schedule.Demand {
     }
 
     /**
-     * Returns whether slow probing may have left the readings too old even for the store's own thresholds. Thread-safe.
+     * Returns whether the readings may be too old for any check, because the store is or has just been probed slowly:
+     * while dormant, or while this freno node was a follower. Thread-safe.
      */
     public boolean mayBeTooOldForAnyCheck() {
         ProbeRound last = latest.get();
         return last != null && last.who() != WaitingScope.THOSE_WITH_A_THRESHOLD && last.isUnderWay();
     }
 
-    /** Records that a client wants the store's load. Repeat while the client does; once a second is enough. */
+    /**
+     * Records that a client has requested the store's load, which makes probes more frequent for ten seconds. Call this
+     * about once a second for as long as the client needs the load.
+     */
     public void loadAsked(long nowNanos) {
         loadAskedNanos = nowNanos;
     }

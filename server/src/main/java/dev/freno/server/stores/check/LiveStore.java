@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of one store as checks see it. A new reading is visible to checks when {@link #accept} returns.
  *
- * <p>Methods that read or change hosts, statuses or readings require the store's lock. The published state and the
- * low-priority mark may be used from any thread.
+ * <p>Methods that read or change hosts, statuses or readings require the store's lock. Any thread may read the
+ * published state, and may read or set the flag that blocks low-priority checks.
  */
 public final class LiveStore {
     private final StoreSpec spec;
@@ -43,7 +43,7 @@ public final class LiveStore {
     private final Set<Runnable> watchers = new CopyOnWriteArraySet<>();
     private final FreshReadings readings;
     private final @Nullable Recovery recovery;
-    /** Whether a batch of changes is in progress, which checks must see only as a whole. */
+    /** Whether several changes to the store are being applied as a batch, which checks must see only as a whole. */
     private boolean isChanging;
 
     /** Creates the state of a store that has no readings yet and never becomes dormant. */
@@ -124,7 +124,8 @@ public final class LiveStore {
     }
 
     /**
-     * Inherits the refusal, recovery and grace periods of the store from before a reload. Requires both stores' locks.
+     * Inherits, from the store that this one replaces in a reload, since when writes have been refused, the recovery
+     * timer, and the grace periods of new hosts. Requires the locks of both stores.
      */
     public void inheritFrom(LiveStore before) {
         lowPriorityUntilNanos = before.lowPriorityUntilNanos;
@@ -143,13 +144,13 @@ public final class LiveStore {
         return metrics.stream().allMatch(MetricState::isRead);
     }
 
-    /** Replaces the hosts of all metrics. Removed hosts are forgotten, together with their readings. */
+    /** Sets the same hosts for all metrics of the store. Removed hosts are forgotten, together with their readings. */
     public void hostsChanged(Collection<InstanceKey> hosts, Moment now) {
         hostsChanged(metric -> hosts, null, now);
     }
 
     /**
-     * Replaces the hosts, which may differ from metric to metric.
+     * Sets the hosts of each metric of the store, which may differ from metric to metric.
      *
      * @param readOnly the primary if it is read-only; otherwise null
      */
@@ -167,7 +168,7 @@ public final class LiveStore {
         publish();
     }
 
-    /** Runs several changes, and publishes them to checks as one new state. */
+    /** Applies several changes to the store's hosts and readings, and publishes them to checks as one new state. */
     public void together(Runnable changes, Moment now) {
         isChanging = true;
         try {
@@ -179,7 +180,10 @@ public final class LiveStore {
         releaseWaitingChecks(now);
     }
 
-    /** Records the slow probe interval of a follower or a dormant store, which makes measured lags look longer. */
+    /**
+     * Records the long probe interval that is used on a follower node or while the store is dormant. The measured lag
+     * can be too high by up to that interval.
+     */
     public void setSlowProbeInterval(Duration interval) {
         if (recovery != null) {
             recovery.setSlowProbeInterval(interval);
@@ -199,7 +203,7 @@ public final class LiveStore {
         return metrics.get(metric).hasValue(host);
     }
 
-    /** Recomputes the aggregates whose readings have expired. Cheap if there are none. */
+    /** Recomputes each metric's value over all hosts if a host's reading has expired. Cheap if none has expired. */
     public void review(Moment now) {
         publishIfAny(metric -> metric.review(now.nanos()));
         releaseWaitingChecks(now);
@@ -231,7 +235,8 @@ public final class LiveStore {
                             .filter(metric -> metric.spec().ask() != Ask.ELSEWHERE)
                             .allMatch(metric -> metric.hasReadingsSince(sinceNanos));
                     if (areRead) {
-                        // Bring the aggregates up to date, so that the waiting checks see all new readings.
+                        // Recompute each metric's value over all hosts, so that the waiting checks see all new
+                        // readings.
                         publishIfAny(metric -> metric.catchUp(now.nanos()));
                     }
                     return areRead;
@@ -265,7 +270,10 @@ public final class LiveStore {
         return report(inventory, hosts(), List.of(), null);
     }
 
-    /** Returns a report of the store with details from the caller, which {@link StoreReport} describes. */
+    /**
+     * Returns a report of the store that includes the given readings, failure times and warning. {@link StoreReport}
+     * describes the parameters.
+     */
     public StoreReport report(
             InventoryState inventory,
             List<List<HostReading>> hosts,

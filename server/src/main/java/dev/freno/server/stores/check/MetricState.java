@@ -33,13 +33,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class MetricState {
     /**
-     * The pause per host between optional full aggregations. A host costs up to 100 ns, so these take a few percent of
-     * the time.
+     * The pause between two optional recomputations of a metric's value over all hosts, per host of the store. Each
+     * host costs up to 100 ns, so the recomputations take a few percent of the time.
      */
     private static final long LOOK_NANOS_PER_HOST = 4_000;
 
     /**
-     * Above this number of hosts, one failing host does not force a full aggregation after every reading of the others.
+     * In a store with more hosts than this, the metric's value is not recomputed over all hosts after every reading
+     * while one host is failing.
      */
     private static final int FEW = 100;
 
@@ -47,16 +48,19 @@ final class MetricState {
     private final IgnoreRules ignore;
     private final JoinGrace grace;
     private final Map<InstanceKey, HostReading> hosts = new HashMap<>();
-    /** When the aggregate was last computed from all hosts. */
+    /** When the metric's value was last computed from the readings of all hosts. */
     private long lookedNanos;
 
     private boolean inventoryKnown;
     private boolean hasBegun;
-    /** Whether the aggregate uses hosts that are normally left out, because no other host has a value. */
+    /**
+     * Whether the metric's value comes from hosts that normally do not count, such as the primary, because no other
+     * host has a value.
+     */
     private boolean isStoodIn;
 
     private Aggregation aggregation = new Aggregation(Aggregate.NOT_COLLECTED, Long.MAX_VALUE);
-    /** The earliest instant for a full aggregation that only serves to make the value exact. */
+    /** The earliest instant at which an approximate value of the metric is recomputed exactly from all hosts. */
     private long nextLookNanos = Long.MIN_VALUE;
 
     MetricState(MetricSpec metric, StoreSpec store) {
@@ -79,9 +83,9 @@ final class MetricState {
     }
 
     /**
-     * Returns whether an excluded host counts while no other host has a value. That applies to a primary, whose lag of
-     * 0 matters only without replicas, and to a skipped or ignored host, which may be the only series of an external
-     * metric.
+     * Returns whether a host that is normally left out of a metric counts when no other host has a value. That is true
+     * for a primary, whose lag of 0 is used if it has no replicas, and for a skipped or ignored host of an external
+     * metric, which may be that metric's only series.
      */
     private boolean mayStandIn(HostReading host) {
         return switch (host.status()) {
@@ -127,8 +131,8 @@ final class MetricState {
     }
 
     /**
-     * Changes a host's status. A host that counts again but has no reading gets a failure, so that it cannot pass as
-     * healthy.
+     * Changes whether a host counts in checks. A host that counts again, for example after a skip, but has no reading
+     * gets a failure, so that it cannot pass as healthy.
      */
     private HostReading withStatus(HostReading host, HostStatus latest, long nowNanos) {
         boolean isBack = hasBegun
@@ -142,7 +146,7 @@ final class MetricState {
                 : after;
     }
 
-    /** Records a host's new reading, and returns whether the aggregate may have changed. */
+    /** Records a host's new reading, and returns whether the metric's value over all hosts may have changed. */
     boolean accept(InstanceKey host, Reading reading, long nowNanos) {
         HostReading before = hosts.get(host);
         if (before == null) {
@@ -155,7 +159,8 @@ final class MetricState {
                 aggregation, before, after, ignore, metric.freshnessNanos(), nextLookNanos, nowNanos);
         boolean mayLook = nowNanos >= nextLookNanos;
         if (advanced == null && !mayLook && hosts.size() > FEW && !(was instanceof Aggregate.Collected)) {
-            // The aggregate already refuses checks, so it is safe to keep it until the next full aggregation.
+            // The metric's current state already refuses checks, so it is safe to postpone the recomputation over all
+            // hosts.
             aggregation = new Aggregation(was, aggregation.reviewAtNanos(), false);
         } else if (advanced == null || (!advanced.exact() && mayLook)) {
             aggregate(nowNanos);
@@ -166,7 +171,7 @@ final class MetricState {
         return !aggregate().equals(was);
     }
 
-    /** Runs a postponed full aggregation now, and returns whether one was pending. */
+    /** Recomputes the metric's value over all hosts if that was postponed, and returns whether it was. */
     boolean catchUp(long nowNanos) {
         if (aggregation.exact()) {
             return false;
@@ -181,7 +186,7 @@ final class MetricState {
     }
 
     /**
-     * Returns whether each host that counts, or may stand in, has a value or a failure from the given instant or later.
+     * Returns whether every host that can affect the metric has a value or a failure from the given instant or later.
      */
     boolean hasReadingsSince(long nanos) {
         return hosts.values().stream()
@@ -213,7 +218,8 @@ final class MetricState {
     }
 
     /**
-     * Recomputes the aggregate if a reading has expired or a postponed aggregation is due, and returns whether it did.
+     * Recomputes the metric's value over all hosts if a reading has expired or a postponed recomputation is due, and
+     * returns whether it did.
      */
     boolean review(long nowNanos) {
         if (nowNanos < reviewAtNanos()) {
@@ -223,7 +229,10 @@ final class MetricState {
         return true;
     }
 
-    /** Returns the instant at which {@link #review} is next needed if no reading arrives. */
+    /**
+     * Returns when the metric's value must next be recomputed if no new reading arrives, for example because a reading
+     * expires.
+     */
     long reviewAtNanos() {
         return aggregation.exact() ? aggregation.reviewAtNanos() : Math.min(aggregation.reviewAtNanos(), nextLookNanos);
     }
@@ -250,7 +259,10 @@ final class MetricState {
         aggregate(lookedNanos);
     }
 
-    /** Finds a host's reading for the metric with this name, or else its reading with the longest grace period. */
+    /**
+     * Finds a host's reading of this metric from before a reload. If the metric is new, returns the host's reading of
+     * any metric with the longest grace period; null if the host is new.
+     */
     private @Nullable HostReading findEarlierReading(InstanceKey host, List<MetricState> metrics) {
         HostReading longest = null;
         for (MetricState other : metrics) {
@@ -286,8 +298,9 @@ final class MetricState {
     }
 
     /**
-     * Gives a grace period to each host that joins a store after the metric has first been within its threshold on this
-     * node. Guarded by the store's lock.
+     * Gives a grace period to each host that joins a store, so that a new replica that is still catching up does not
+     * refuse checks. Grace periods start only once the metric has been within its threshold on this node. Guarded by
+     * the store's lock.
      *
      * <p>A host that was away for less than {@link #ABSENCE} only keeps the rest of its earlier grace period.
      * Otherwise, flapping host discovery could exclude a lagging host forever.
@@ -295,7 +308,10 @@ final class MetricState {
     static final class JoinGrace {
         static final Duration ABSENCE = Duration.ofMinutes(1);
 
-        /** The most departed hosts that are remembered. Beyond this number, the oldest entries are dropped. */
+        /**
+         * The most hosts that are remembered after they have left the store. Beyond this number, the oldest entries are
+         * dropped.
+         */
         static final int MAX_REMEMBERED = 10_000;
 
         private final long graceNanos;
@@ -312,13 +328,16 @@ final class MetricState {
             this.threshold = threshold;
         }
 
-        /** Records whether a fresh aggregate is within the threshold, which enables grace periods for later hosts. */
+        /**
+         * Records whether the metric's value is within its threshold. Once it has been, new hosts get a grace period.
+         */
         public void observe(Aggregate aggregate) {
             wasHealthy |= aggregate instanceof Aggregate.Collected collected && collected.value() <= threshold;
         }
 
         /**
-         * Returns the reading of a joining host, with a grace period if the host is entitled to one.
+         * Returns the initial state of a host that joins the store, with a grace period to catch up if the host is
+         * entitled to one.
          *
          * @param isNew whether the store already had hosts; a store's first hosts get no grace period
          */
@@ -331,7 +350,10 @@ final class MetricState {
             return isNew && wasHealthy && graceNanos > 0 ? joining.withGraceUntil(now + graceNanos) : joining;
         }
 
-        /** Inherits the departed hosts from before a reload, and whether the metric has ever been healthy. */
+        /**
+         * Inherits, from before a reload, the hosts that recently left the store, and whether the metric has ever been
+         * within its threshold.
+         */
         void inheritFrom(JoinGrace before) {
             wasHealthy |= before.wasHealthy;
             before.left.forEach(left::putIfAbsent);

@@ -34,7 +34,7 @@ final class Recovery {
         this.settings = settings;
     }
 
-    /** Records the slow probe interval of a follower or a dormant store. */
+    /** Records the long probe interval that is used on a follower node or while the store is dormant. */
     void setSlowProbeInterval(Duration interval) {
         rareSeconds = interval.toNanos() / NANOS;
     }
@@ -76,8 +76,8 @@ final class Recovery {
     }
 
     /**
-     * Returns the lowest true value that a reading allows. Slow probes of the primary overstate lag by up to one
-     * interval.
+     * Returns the lowest value that a metric can really have, given its reading. While the primary is probed slowly,
+     * the measured lag can be too high by up to one probe interval.
      */
     private double leastValue(MetricSpec metric, Aggregate.Collected found, boolean askedRarely) {
         return askedRarely && metric.isAge() ? found.value() - rareSeconds : found.value();
@@ -94,8 +94,9 @@ final class Recovery {
     }
 
     /**
-     * Inherits the recovery state from before a reload. Overloads that this instance saw before it was served are
-     * forgotten. The old healthy period counts only if the old recovery threshold was at least as strict.
+     * Inherits the recovery timer from the store that this one replaces in a reload. Overloads that the new store saw
+     * before it started answering checks are ignored. The time already spent below the recovery threshold counts only
+     * if the old threshold was at least as strict as the new one.
      */
     void inheritFrom(@Nullable Recovery before) {
         holds = false;

@@ -3,16 +3,17 @@ package dev.freno.server.stores.check;
 /**
  * The instants since which a store has refused writes, in monotonic nanoseconds; {@link #NEVER} if it allows writes.
  *
- * @param sinceNanos the start of the refusal, ignoring breaks of under a second, as a store at its threshold has them
+ * @param sinceNanos the start of the refusal, ignoring breaks of under a second, which are usual when the lag hovers at
+ *     the threshold
  * @param unbrokenSinceNanos the start of the refusal without any break
  */
 public record Refusal(long sinceNanos, long unbrokenSinceNanos) {
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** The value for a store that allows writes. */
+    /** The refusal period of a store that currently allows writes. */
     public static final Refusal NONE = new Refusal(NEVER, NEVER);
 
-    /** Combines two refusals by taking the earlier start times. */
+    /** Combines the refusal periods of two stores by taking the earlier start times. */
     public Refusal or(Refusal other) {
         return new Refusal(
                 Math.min(sinceNanos, other.sinceNanos), Math.min(unbrokenSinceNanos, other.unbrokenSinceNanos));

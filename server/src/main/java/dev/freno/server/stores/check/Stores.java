@@ -27,8 +27,8 @@ public final class Stores {
     private volatile SharedHealth shared = (store, nowNanos) -> true;
 
     /**
-     * The health of stores as other leaders of the share domain report it. Every check calls it, so it must be quick
-     * and thread-safe.
+     * The health of stores as reported by the leaders of other freno deployments in the same {@code ShareDomain}. Every
+     * check calls it, so it must be quick and thread-safe.
      */
     @FunctionalInterface
     public interface SharedHealth {
@@ -127,7 +127,7 @@ public final class Stores {
                         && state.spec().key().name().equals(name))
                 .findFirst()
                 .orElse(null);
-        LiveStore served = find(type, name); // read second, so that a store that has just become served is not missed
+        LiveStore served = find(type, name); // look up last, in case a reload has just started to serve it
         return served == null ? unread : served.state();
     }
 

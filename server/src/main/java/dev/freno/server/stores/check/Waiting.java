@@ -43,7 +43,7 @@ public final class Waiting {
                 .toList();
     }
 
-    /** Has all waiting checks decided again soon, because rules or leadership have changed. */
+    /** Causes all waiting checks to be decided again soon. Called when the rules or the leadership have changed. */
     public void changed() {
         changeListener.run();
     }

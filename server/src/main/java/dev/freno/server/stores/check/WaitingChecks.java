@@ -47,20 +47,23 @@ public final class WaitingChecks implements AutoCloseable {
     public static final Duration STEP = Duration.ofMillis(10);
 
     /**
-     * The number of batches in which all waiting checks are released. That takes a second, so that readings can show
-     * the effect of the first writes.
+     * The number of batches in which the waiting checks are released when a store recovers. That spreads the release
+     * over a second, so that readings can show the effect of the first writes.
      */
     private static final int STEPS = 100;
 
     /**
-     * How often waiting checks are decided again if no reading wakes them. That notices expired rules, and renews the
-     * low-priority mark, which lasts twice as long.
+     * How often waiting checks are decided again if no new reading triggers that. The review notices expired throttle
+     * rules, and renews the block on low-priority checks, which lasts twice as long as this interval.
      */
     public static final Duration REVIEW = Duration.ofNanos(Decision.LOW_PRIORITY_MARK_NANOS / 2);
 
     private static final Duration IDLE = Duration.ofSeconds(5);
 
-    /** The reasons for which a lower metric value would not end the wait. */
+    /**
+     * The verdict reasons, such as a read-only primary, for which a lower metric value would not release a waiting
+     * check.
+     */
     private static final Set<Reason> WITHOUT_READING = EnumSet.of(Reason.OK, Reason.READ_ONLY, Reason.RECOVERING);
 
     private final Checker checker;
@@ -132,7 +135,8 @@ public final class WaitingChecks implements AutoCloseable {
             waits.accept(() -> forget(waiter));
             return waiter.verdict();
         };
-        // Switch threads, because the probe thread that completes the stage holds the store's lock.
+        // Decide the check on another thread, because the probe thread that delivers the new readings holds the store's
+        // lock.
         return checker.needsNewReadings(check)
                 ? checker.newReadings(check).thenComposeAsync(read -> decided.get(), thread)
                 : decided.get();
@@ -212,7 +216,7 @@ public final class WaitingChecks implements AutoCloseable {
         /** The waiting checks grouped by identical request, each group with its oldest check first. */
         private final Map<CheckRequest, SequencedSet<Waiter>> groups = new HashMap<>();
 
-        /** The distinct requests of the waiting checks, in the order of their turns. */
+        /** The distinct requests of the waiting checks, in the round-robin order in which they are released. */
         private final SequencedSet<CheckRequest> turns = new LinkedHashSet<>();
 
         private int waiters;
@@ -226,7 +230,8 @@ public final class WaitingChecks implements AutoCloseable {
         private final Runnable watcher = this::onNewState;
 
         /**
-         * The internal check that a new reading must pass to wake this queue; null if no reading could release a check.
+         * A check request that each new state of the store is tested against. When the request would be allowed, the
+         * waiting checks are decided again. Null if no new reading could release a waiting check.
          */
         private volatile @Nullable CheckRequest awaited;
 
@@ -253,7 +258,7 @@ public final class WaitingChecks implements AutoCloseable {
             return true;
         }
 
-        /** Schedules the next step as soon as possible, because a waiting check may be allowed now. */
+        /** Schedules the next release of waiting checks as soon as possible, because one of them may be allowed now. */
         void scheduleStepSoon() {
             if (!soon && waiters > 0) {
                 soon = true;
@@ -306,7 +311,8 @@ public final class WaitingChecks implements AutoCloseable {
                     end(first, verdict);
                 }
             }
-            // Waiting normal checks go before low-priority checks, even when the threshold is no longer exceeded.
+            // While checks of normal priority are still waiting for their release, keep low-priority checks blocked,
+            // even if the threshold is no longer exceeded.
             if (!watched.isEmpty() && turns.stream().anyMatch(request -> !request.isRead() && !request.lowPriority())) {
                 watched.getFirst().markLowPriority(now.nanos());
             }
@@ -320,7 +326,8 @@ public final class WaitingChecks implements AutoCloseable {
         }
 
         /**
-         * Returns the threshold of the first metric that a refused check waits for; negative if no reading can help it.
+         * Returns the threshold below which the store's first metric must fall to allow a refused check; negative if no
+         * new reading can allow the check.
          */
         private static double awaitedThreshold(Verdict refusal) {
             if (!(refusal instanceof Verdict.Measured measured)) {
@@ -338,7 +345,8 @@ public final class WaitingChecks implements AutoCloseable {
             if (!watched.isEmpty() && threshold >= 0) {
                 StoreKey store = watched.getFirst().key();
                 awaited = Checker.internalCheck(store, threshold);
-                // A good reading may have arrived since the last decision.
+                // A reading below the threshold may have arrived since the checks were last decided, so test the
+                // current state.
                 onNewState();
             }
         }
@@ -352,8 +360,8 @@ public final class WaitingChecks implements AutoCloseable {
         }
 
         /**
-         * Wakes the queue if a store's new state would allow a waiting check. Runs on the probe thread, to avoid
-         * needless wake-ups.
+         * Schedules the release of waiting checks if a store's new state would allow one of them. The test runs on the
+         * probe thread, so that the thread of the waiting checks is not woken for nothing.
          */
         private void onNewState() {
             CheckRequest asked = awaited;

@@ -62,8 +62,8 @@ public final class LagByPosition {
      */
     private record BinlogResetCheck(Position applied, long sinceNanos, Position written, int moves) {
         /**
-         * Tolerated advances of the primary: a semi-synchronous replica can have a transaction before its primary
-         * reports it.
+         * How often the primary's position may advance while the replica is already ahead of it, before a binlog reset
+         * is suspected. A semi-synchronous replica can have a transaction before its primary reports that transaction.
          */
         private static final int USUAL_MOVES = 2;
 
@@ -82,7 +82,8 @@ public final class LagByPosition {
         }
 
         boolean isImpossible(PositionClock primary) {
-            // A new primary that was only catching up with its replica ends at the replica's position.
+            // A newly promoted primary may only be applying transactions that its replica already has. That is no
+            // binlog reset, because the primary then reaches the replica's position.
             return moves > USUAL_MOVES
                     && primary.newestNanos() - sinceNanos > MOMENT_NANOS
                     && !primary.newest().covers(applied);
@@ -128,7 +129,10 @@ public final class LagByPosition {
         return clock == null ? null : clock.newest();
     }
 
-    /** Returns whether a primary has reported no position since all servers were scheduled for an immediate probe. */
+    /**
+     * Returns whether freno is still waiting for a primary's position, after it requested an immediate probe of all
+     * servers.
+     */
     public boolean isAwaited(InstanceKey primary, long lastProbeAllNanos) {
         PositionClock clock = clocks.get(primary);
         return clock == null || clock.newestNanos() < lastProbeAllNanos;
@@ -189,7 +193,8 @@ public final class LagByPosition {
             }
             if (isAwaited(primary, present.lastProbeAllNanos())
                     && present.nowNanos() - present.lastProbeAllNanos() < SILENCE_NANOS) {
-                // Wait for the primary's pending probe. Its previous sample is old, and would look like lag.
+                // Return no lag until the primary's pending position probe has finished. The primary's previous
+                // position is old, and would make the replica look behind.
                 return null;
             }
             Failure silence = present.nowNanos() - clock.newestNanos() > SILENCE_NANOS + present.sampleNanos()
@@ -209,7 +214,8 @@ public final class LagByPosition {
     private boolean detectsBinlogReset(
             Replica replica, InstanceKey primary, Position applied, PositionClock clock, long nowNanos) {
         Roles roles = replica.roles();
-        // With one primary, use its whole position: Group Replication writes under the group's UUID, not the server's.
+        // If the store has one primary, use that primary's whole GTID set and not only the GTIDs with its server_uuid:
+        // Group Replication writes under the group's UUID.
         Position written = Set.copyOf(roles.primaries().values()).size() == 1
                 ? clock.newest()
                 : clock.newest().writtenBy(roles.primaries().getOrDefault(primary, ""));
@@ -220,13 +226,17 @@ public final class LagByPosition {
                 .isImpossible(clock);
     }
 
-    /** Returns for how long a primary has been known to lack transactions that the replica got from it; 0 for none. */
+    /**
+     * Returns for how long a replica has had transactions from its primary that the primary itself lacks, as after the
+     * primary was restored from a backup; 0 if the replica has none.
+     */
     private long aheadNanos(
             Replica replica, InstanceKey primary, Position applied, PositionClock clock, long nowNanos) {
         String id = replica.roles().primaries().getOrDefault(primary, "");
         List<InstanceKey> pair = List.of(replica.server(), primary);
         AheadOfSource before = aheadOfSource.get(pair);
-        // The earlier position counts only while the replica is still ahead: its GTIDs may have been reset, too.
+        // If the replica is no longer ahead of its primary, discard its earlier position: the replica's GTIDs may have
+        // been reset, too.
         if (!applied.isAheadOf(clock.newest(), id)) {
             aheadOfSource.put(pair, new AheadOfSource(applied, nowNanos, true));
             return 0;
@@ -288,8 +298,8 @@ public final class LagByPosition {
         OptionalLong completeUntil = clock.completeUntilNanos(applied);
         double seconds = (nowNanos - completeUntil.orElse(clock.oldestNanos())) / NANOS;
         if (completeUntil.isEmpty() && seconds <= present.threshold()) {
-            // The replica lacks the primary's first sample, which is recent, so there is no upper bound for the lag
-            // yet.
+            // The replica has not reached the oldest position that freno has of its primary, and that position is
+            // younger than the threshold. The lag could be above or below the threshold, so return no reading yet.
             return null;
         }
         Note note = silence == null ? replica.state().note() : silence.why();

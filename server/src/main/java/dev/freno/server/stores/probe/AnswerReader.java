@@ -53,7 +53,10 @@ public final class AnswerReader {
                 : unusable(answer.rowCount() == 0 ? "no row" : answer.rowCount() + " rows instead of one", atNanos);
     }
 
-    /** Reads an InnoDB counter from a row of status and count. Returns a failure if the counter is not enabled. */
+    /**
+     * Reads an InnoDB counter from a row of {@code information_schema.innodb_metrics} with its status and count.
+     * Returns a failure if the counter is not enabled.
+     */
     public static Reading enabledCounter(Table answer, long atNanos) {
         boolean isEnabled = answer.rowCount() == 1
                 && "enabled".equalsIgnoreCase(String.valueOf(answer.rows().getFirst()[0]));

@@ -61,7 +61,10 @@ public final class HostChecks {
     /** The services that the HTTP checks of all stores share. */
     public record Services(Asker asker, HostCheckObserver observer, Events events, RandomGenerator random) {}
 
-    /** Receives the result of an HTTP check on any thread, and must pass it to {@link #ended} with the store's lock. */
+    /**
+     * Receives the result of a host's HTTP check on any thread, and must pass the result to {@link #ended} while
+     * holding the store's lock.
+     */
     @FunctionalInterface
     public interface Listener {
         void ended(InstanceKey host, @Nullable Integer status, @Nullable Throwable failure);
@@ -98,7 +101,10 @@ public final class HostChecks {
         former = before.checks.keySet().stream().collect(Collectors.toMap(Function.identity(), before::result));
     }
 
-    /** Replaces the hosts. Removed hosts are forgotten, and new ones are checked at the next tick. */
+    /**
+     * Sets the hosts that get HTTP checks. Removed hosts are forgotten, and new ones are checked when the store's timer
+     * next runs.
+     */
     public void hostsChanged(Collection<InstanceKey> hosts) {
         if (checks.keySet().retainAll(Set.copyOf(hosts))) {
             next.removeIf(check -> checks.get(check.host) != check);
@@ -140,7 +146,8 @@ public final class HostChecks {
             Check check = next.remove();
             check.isAsked = true;
             asking++;
-            // A random first interval spreads the checks of hosts that joined together.
+            // Choose a host's first interval at random, so that hosts that were added together are not always checked
+            // together.
             check.dueNanos = nowNanos
                     + (check.dueNanos == Long.MIN_VALUE
                             ? parts.random().nextLong(INTERVAL.toNanos())

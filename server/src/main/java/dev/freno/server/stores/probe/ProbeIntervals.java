@@ -80,7 +80,8 @@ public final class ProbeIntervals {
 
     /** Returns the interval between two probes of a metric. {@link Schedule} may lengthen or shorten it. */
     public long metricNanos(int metric, long nowNanos) {
-        // Reading a position is cheap, so the metric's minimum pause is dropped while a job requests the store's load.
+        // While a job requests the store's load, ignore the minimum pause between probes of a lag metric, because
+        // reading a position is cheap.
         boolean isClose = ServerSettings.isByPosition(config, metric) && demand.wantsLoad(nowNanos);
         long pause = isClose ? 0 : ServerSettings.of(config).pause(metric).toNanos();
         return Math.max(Math.max(interval().toNanos(), pause), threads.leastIntervalNanos());
@@ -113,7 +114,8 @@ public final class ProbeIntervals {
     }
 
     /**
-     * Returns the shortest position interval on a follower or for a dormant store, where lag need not be exact; else 0.
+     * Returns the lower limit for the interval between probes of a primary's position: half the probe interval on a
+     * follower node or for a dormant store, where the lag need not be exact, and otherwise 0.
      */
     private long standbyNanos() {
         return isSlower() ? interval().toNanos() / 2 : 0;

@@ -2,7 +2,7 @@ package dev.freno.server.stores.probe;
 
 /** Chooses the next probe for a {@link ServerLoop}, and receives the results. The store implements it. Thread-safe. */
 public interface ProbeListener {
-    /** Returns the next probe of the loop's server, with the instant at which the probe is due. */
+    /** Returns the next probe that a probe loop must run on its server, and when that probe is due. */
     ProbeRequest next(ServerLoop from);
 
     /**
@@ -13,11 +13,11 @@ public interface ProbeListener {
      */
     long accept(ServerLoop from, ProbeRequest request, ServerAnswer answer, long askedNanos) throws ServerException;
 
-    /** Records that the loop has connected to its server and logged in. */
+    /** Records that a probe loop has connected to its server and logged in. */
     void connected(ServerLoop to);
 
     /**
-     * Records that the loop could not connect to its server, or has lost the connection.
+     * Records that a probe loop could not connect to its server, or has lost the connection.
      *
      * @param beganNanos when the failed attempt began
      */

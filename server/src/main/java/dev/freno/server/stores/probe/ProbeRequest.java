@@ -22,8 +22,8 @@ public record ProbeRequest(
         /** Reads a metric of a primary's consumers, such as its replication slots. */
         METRIC_OF_FOLLOWERS,
         /**
-         * Reconnects instead of querying, because the address now leads to another server than the open connection
-         * does.
+         * Makes the probe loop reconnect instead of running a query, because the server's address now leads to a
+         * different server than the open connection does.
          */
         CONNECT_AGAIN
     }

@@ -21,13 +21,19 @@ public final class Schedule {
     /** A new or recovered server is probed in every interval for this long, even if its lag is low. */
     private static final long SETTLING_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Divides the time for which a low lag stays within the threshold, to give the pause before the next probe. */
+    /**
+     * The pause before a replica's next probe is at most the time that its lag needs to reach the threshold, divided by
+     * this number. With a lag of 0 s and a threshold of 1 s, the pause is at most 0.5 s.
+     */
     private static final int PARTS = 2;
 
     /** A safety margin for a probe's round trip, so that the result arrives before the previous reading expires. */
     private static final long SPARE_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** Divides the time for which a lag stays within the threshold, to give the reserve for a slow probe. */
+    /**
+     * The time reserved for a slow probe is the time that the lag needs to reach the threshold, divided by this number,
+     * and at most the probe timeout.
+     */
     private static final int SLOW_PARTS = 4;
 
     private static final double NANOS = 1e9;
@@ -57,7 +63,10 @@ public final class Schedule {
     private final ProbeSettings settings;
     private final Demand demand;
     private final long[] dueNanos;
-    /** For each metric, until when its last good reading stays valid even if the server fails; at most its due time. */
+    /**
+     * For each metric, until when its last good reading is cached, and so stays valid even if the server fails. Never
+     * later than the metric's next probe.
+     */
     private final long[] cachedUntilNanos;
 
     private long settledNanos = Long.MAX_VALUE;
@@ -96,7 +105,10 @@ public final class Schedule {
         cachedUntilNanos[metric] = Long.MIN_VALUE;
     }
 
-    /** Records a lost connection, so that the server is probed in every interval for a while after it returns. */
+    /**
+     * Records a lost connection, so that for a second after the server returns it is probed in every interval, even if
+     * its lag is low.
+     */
     public void restartSettling() {
         settledNanos = Long.MAX_VALUE;
     }
@@ -133,16 +145,17 @@ public final class Schedule {
     }
 
     /**
-     * Returns the next instant on a fixed grid, so that a slow probe does not shift later ones. Missed slots are
-     * skipped.
+     * Returns when the next probe is due, counted in whole intervals from the start of the last probe, so that a slow
+     * probe does not delay later ones. Intervals that have already passed are skipped.
      */
     private static long next(long askedNanos, long nowNanos, long intervalNanos) {
         return askedNanos + intervalNanos * (1 + (nowNanos - askedNanos) / intervalNanos);
     }
 
     /**
-     * Returns for how long probes can pause because the lag is far below the threshold. There is no pause if the lag's
-     * trend is needed, for foresight or for the load.
+     * Returns for how long the probes of a replica can pause because its lag is far below the threshold. Returns 0 if
+     * freno needs frequent samples to compute the lag's trend: to predict the lag, or because a client has requested
+     * the store's load.
      */
     private long restNanos(int metric, Value value) {
         MetricSpec spec = metrics.get(metric);
@@ -160,8 +173,8 @@ public final class Schedule {
     }
 
     /**
-     * Returns the latest start of the next probe at which even a slow result arrives before the lag could exceed the
-     * threshold.
+     * Returns the latest instant at which the next probe may start, so that even a slow answer arrives before the
+     * replica's lag could exceed the threshold.
      */
     private long latestProbeNanos(int metric, Value value, long answerNanos) {
         long left = isAge(metrics.get(metric), value) ? withinThresholdNanos(metric, value) : 0;
@@ -171,7 +184,8 @@ public final class Schedule {
     }
 
     /**
-     * Returns for how long after a reading the lag is certain to stay within the lowest threshold in use; 0 if above.
+     * Returns for how long after a reading the lag is certain to stay within the lowest threshold in use, since lag
+     * grows by at most one second per second; 0 if the lag is above that threshold.
      */
     private long withinThresholdNanos(int metric, Value value) {
         double left = Math.max(0, lowestThreshold(metric, value.atNanos()) - value.value());
@@ -179,8 +193,8 @@ public final class Schedule {
     }
 
     /**
-     * Returns a metric's threshold, or a lower one that read checks have passed, which applies only to the first
-     * metric.
+     * Returns a metric's configured threshold or, for the store's first metric, a lower threshold that recent read
+     * checks have requested.
      */
     private double lowestThreshold(int metric, long nowNanos) {
         double own = metrics.get(metric).threshold();

@@ -17,7 +17,7 @@ public final class ServerException extends Exception {
 
     private final FailureKind kind;
 
-    @SuppressWarnings("serial") // never serialised
+    @SuppressWarnings("serial") // this exception is never serialised
     private final Note why;
 
     private final Retry retry;

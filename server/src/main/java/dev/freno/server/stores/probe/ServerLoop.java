@@ -31,9 +31,9 @@ public final class ServerLoop implements Runnable {
     private static final Duration NAME = Duration.ofSeconds(20);
 
     /**
-     * The longest wait for a login to a frozen server before a new connection is opened. Each attempt waits as long as
-     * the outage has lasted so far. So few connections pile up on the server, and the last one notices its return at
-     * once.
+     * The longest wait for a login to a frozen server before freno opens a new connection. Each attempt waits as long
+     * as the outage has lasted so far. That way only a few connections pile up on the frozen server, and the waiting
+     * attempt succeeds as soon as the server resumes.
      */
     private static final long LONGEST_PATIENCE_NANOS = Duration.ofMinutes(10).toNanos();
 
@@ -54,7 +54,10 @@ public final class ServerLoop implements Runnable {
     private volatile @Nullable Thread thread;
 
     private @Nullable ServerSession session;
-    /** The last session, if it broke. The server may still be running that session's query. */
+    /**
+     * The previous database session, if it broke. The server may still be running that session's query, which is then
+     * killed on reconnect.
+     */
     private @Nullable ServerSession broken;
     /** When the present or last connection was opened. */
     private long connectedNanos;
@@ -68,7 +71,10 @@ public final class ServerLoop implements Runnable {
     private long turnNanos = NEVER;
     /** Whether the last connection failed, and no later one has completed a round of probes. */
     private boolean hasFailed;
-    /** Whether the server refused the login or hung on a query, so that {@link #askAt} must not shorten the backoff. */
+    /**
+     * Whether the server refused the login or hung on a query. A request for an immediate probe must then not shorten
+     * the wait before the next connection attempt.
+     */
     private boolean isRefused;
 
     /** The class and location of the last unexpected exception. A bug that recurs in each probe is logged only once. */
@@ -121,7 +127,10 @@ public final class ServerLoop implements Runnable {
         disconnect();
     }
 
-    /** Returns when the next step is due: at the planned instant, or sooner if another thread has requested that. */
+    /**
+     * Returns when the probe loop's next step is due: at the planned instant, or sooner if another thread has requested
+     * that.
+     */
     public long dueNanos(long plannedNanos) {
         return isOpen && !mayTryAgain ? Math.min(plannedNanos, askAtNanos.get()) : 0;
     }
@@ -212,7 +221,10 @@ public final class ServerLoop implements Runnable {
         }
     }
 
-    /** Returns whether to keep waiting for a login that hangs. Each extension is reported to the store as a timeout. */
+    /**
+     * Returns whether to keep waiting for a login that hangs. Each time the wait is extended, the store is notified of
+     * a timeout.
+     */
     private boolean keepsWaitingForLogin(long untilNanos) {
         long nowNanos = now();
         boolean waits = isOpen && !mayTryAgain && nowNanos < untilNanos;
@@ -277,8 +289,8 @@ public final class ServerLoop implements Runnable {
     }
 
     /**
-     * Wakes the loop at the given instant to run due probes, and to reconnect unless the login was refused.
-     * Thread-safe.
+     * Wakes the probe loop at the given instant to run the probes that are due, and to reconnect unless the login was
+     * refused. Thread-safe.
      */
     public void askAt(long atNanos) {
         askAtNanos.accumulateAndGet(atNanos, Math::min);

@@ -71,9 +71,9 @@ public interface ServerSession extends AutoCloseable {
     void close();
 
     /**
-     * The reading of a consumer of a primary's log, such as a standby or a replication slot.
+     * The reading of one consumer of a primary's log, such as a standby or a replication slot.
      *
-     * @param isAbandoned whether the consumer counts as given up, so that it must not block checks
+     * @param isAbandoned whether the consumer has been inactive for so long that it no longer blocks checks
      */
     record Follower(Reading reading, boolean isAbandoned) {}
 

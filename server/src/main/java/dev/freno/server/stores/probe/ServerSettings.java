@@ -20,7 +20,7 @@ public interface ServerSettings extends KindSettings {
      */
     Connector connector(Duration deadline, Moments moments);
 
-    /** The same settings with logins that replace the configured user, password and TLS settings. */
+    /** Returns a copy of these settings with logins that replace the configured user, password and TLS settings. */
     default ServerSettings withLogins(ServerLogins logins) {
         throw new UnsupportedOperationException("this kind of store has no logins");
     }

@@ -128,7 +128,8 @@ public class ServerThreads implements AutoCloseable {
      * intervals.
      */
     void woke(long byNanos) {
-        // A lost update is harmless, because concurrent threads measure about the same delay.
+        // This update of the average is not atomic. Losing one is harmless, because concurrent threads measure about
+        // the same delay.
         long before = lateNanos;
         lateNanos = before + (Math.min(byNanos, LONGEST_NANOS) - before) / LATE_SAMPLES;
     }
@@ -145,7 +146,7 @@ public class ServerThreads implements AutoCloseable {
     }
 
     /**
-     * Returns the queue in which a loop waits to log in after it has reached its server.
+     * Returns the queue in which a probe loop waits for its turn to log in, once its TCP connection is open.
      *
      * @param isRetry whether the last attempt failed; retries queue separately, so that hanging servers delay no others
      */
@@ -154,7 +155,8 @@ public class ServerThreads implements AutoCloseable {
     }
 
     /**
-     * Records that a server did not respond at all, and returns since when that has been so. Reloads do not reset it.
+     * Records that a server did not respond to a connection attempt at all, and returns since when it has been
+     * unresponsive. Reloads do not reset that time.
      *
      * @param nanos the instant of the failed attempt
      */
@@ -171,7 +173,8 @@ public class ServerThreads implements AutoCloseable {
     }
 
     /**
-     * Returns whether an unresponsive server may be down, that is, its replicas may not have noticed the outage yet.
+     * Returns whether a server has been unresponsive for so short a time that it may be down although its replicas
+     * still report a working connection to it.
      *
      * @param beganNanos the instant of the failed attempt
      */
@@ -191,7 +194,8 @@ public class ServerThreads implements AutoCloseable {
                     try {
                         return List.of(InetAddress.getAllByName(name));
                     } catch (UnknownHostException unknown) {
-                        // An empty result keeps the present connection: a DNS failure is no reason to reconnect.
+                        // Return no addresses, which keeps the current connection: a DNS failure is no reason to
+                        // reconnect.
                         return List.of();
                     }
                 },

@@ -42,7 +42,8 @@ public abstract class SqlSession implements ServerSession {
 
     @Override
     public final boolean ends(ServerSession earlier) throws ServerException {
-        // Only a proxy rejects this statement, and a proxy itself ends the queries that its clients leave behind.
+        // If the statement that kills the old query is rejected, treat the query as ended. Only a proxy rejects that
+        // statement, and a proxy itself ends the queries that its clients leave behind.
         return !(earlier instanceof SqlSession earlierSession)
                 || runQuery(() -> connection.end(earlierSession.connection), refusal -> true);
     }
@@ -56,8 +57,8 @@ public abstract class SqlSession implements ServerSession {
     }
 
     /**
-     * Runs a query like {@link #runQuery(Query, Function)}, but also converts a statement timeout into a result. So
-     * one slow metric does not close the connection that the other metrics use.
+     * Runs a metric's query like {@link #runQuery(Query, Function)}, but also converts a statement timeout into a
+     * result. That way one slow metric does not close the connection that the other metrics use.
      */
     protected final <T> T runMetricQuery(Query<T> query, Function<ServerException, T> refused) throws ServerException {
         return runQuery(query, refused, true);

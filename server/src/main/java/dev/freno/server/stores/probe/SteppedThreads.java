@@ -23,7 +23,8 @@ public abstract class SteppedThreads extends ServerThreads {
         }
 
         /**
-         * Returns when the loop's next step is due. The results of other servers' probes can move that instant forward.
+         * Returns when the probe loop's next step is due. The results of other servers' probes can make that instant
+         * earlier.
          */
         public long dueNanos() {
             return loop.dueNanos(plannedNanos);

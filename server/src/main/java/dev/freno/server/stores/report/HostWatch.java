@@ -25,7 +25,10 @@ import org.slf4j.LoggerFactory;
  * comparing positions. Survives reloads. Guarded by the store's lock.
  */
 public final class HostWatch {
-    /** The initial time during which a host's changed failure reason is not published. It doubles with each event. */
+    /**
+     * For how long after an event about a failing host no further event is published for a changed failure reason. The
+     * time doubles with each event.
+     */
     static final Duration QUIET = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);

@@ -27,9 +27,9 @@ final class RefusalWatch {
     private Refusal refusal = Refusal.NONE;
     /** Since when the store has allowed writes again after a published refusal. */
     private long takesSinceNanos = NEVER;
-    /** The start of the published refusal whose end has not been published yet. */
+    /** The start of the refusal for which a "store refuses" event has been published, but no end event yet. */
     private long publishedSinceNanos = NEVER;
-    /** When to publish a refusal if the store still has no first readings. */
+    /** When to publish a "store refuses" event if the store still has no first readings by then. */
     private long missingNanos = NEVER;
 
     RefusalWatch(Events events) {
@@ -89,7 +89,10 @@ final class RefusalWatch {
         missingNanos = NEVER;
     }
 
-    /** Causes an ongoing refusal to be published again, after a change of leader or a renaming of the store. */
+    /**
+     * Causes the event for an ongoing refusal of writes to be published again, after a change of leader or a renaming
+     * of the store.
+     */
     void republishRefusal() {
         publishedSinceNanos = NEVER;
         takesSinceNanos = NEVER;

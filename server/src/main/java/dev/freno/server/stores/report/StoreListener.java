@@ -17,7 +17,9 @@ public interface StoreListener {
     /** Receives a host's new reading of a metric. */
     void accept(InstanceKey host, int metric, Reading reading);
 
-    /** Receives the present finding for each metric, as a check of the store would see it. */
+    /**
+     * Receives each metric's current finding (its value, threshold and verdict), as a check of the store would see it.
+     */
     void observe(List<Finding> findings);
 
     /** Returns a listener that forwards each call to all given listeners. */

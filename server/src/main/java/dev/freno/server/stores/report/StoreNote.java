@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Information that a feature adds to a store's report, for people and programs. It never affects checks. Immutable. */
 public interface StoreNote {
-    /** Returns the one-word label of this note's step in the explanation of a check. */
+    /** Returns the one-word label under which this note appears in the explanation of a check. */
     String name();
 
-    /** Writes this note's fields into the store's JSON object, which the caller has opened. */
+    /** Writes this note's fields into the JSON object of the store's report, which the caller has opened. */
     void put(JsonWriter json);
 
     /** Returns a value that changes exactly when the web page should redraw this note. */
@@ -18,8 +18,8 @@ public interface StoreNote {
     String text();
 
     /**
-     * Returns the first thing to show when explaining why the store refuses writes, without a full stop; null for
-     * nothing.
+     * Returns a headline to show first when explaining why the store refuses writes, without a full stop; null if this
+     * note has none.
      */
     @Nullable String headline();
 }

@@ -139,8 +139,8 @@ public record StoreReport(
     }
 
     /**
-     * Returns this report with a dormant store's last values treated as fresh, since they are old only for lack of
-     * checks.
+     * Returns a copy of this report in which a dormant store's last values count as fresh. They are old only because
+     * the store is probed rarely while it gets no checks.
      */
     public StoreReport lastKnown(Moment now) {
         if (!dormant) {
@@ -152,7 +152,8 @@ public record StoreReport(
             List<HostReading> readings = hosts.get(aggregates.size());
             Aggregate latest = Aggregator.aggregate(readings, spec.ignore(metric), NEVER_STALE, now.nanos())
                     .aggregate();
-            // Drop the trends, which would extrapolate the lag from the old readings to now.
+            // Leave out the trend of each metric. With a trend, the lag would be extrapolated from the old readings to
+            // now.
             aggregates.add(
                     latest instanceof Aggregate.Collected found
                             ? new Aggregate.Collected(

@@ -35,7 +35,9 @@ public final class StoreWatch {
 
     private @Nullable StoreState seen;
     private boolean wasAwaited;
-    /** When the last observed state starts to refuse checks merely because its readings have aged. */
+    /**
+     * When the store's last observed state will start to refuse checks merely because its readings have become too old.
+     */
     private long turnsAtNanos = Long.MAX_VALUE;
 
     public StoreWatch(StoreConfig config, LiveStore live, StoreListener listener, Events events) {
@@ -46,7 +48,7 @@ public final class StoreWatch {
         this.refusals = new RefusalWatch(events);
     }
 
-    /** Suppresses events until this store replaces the one from before the reload. */
+    /** Suppresses the events of a store that a reload has created, until it replaces the old store. */
     public void suppressEvents() {
         isServed = false;
     }
@@ -73,7 +75,7 @@ public final class StoreWatch {
         live.refuses(refusals.refusal());
     }
 
-    /** Passes on the store's new set of hosts, and forgets the failures of removed hosts. */
+    /** Passes the store's new set of hosts to the listener, and forgets the failures of removed hosts. */
     public void hostsChanged(Set<InstanceKey> latest) {
         if (isServed) {
             hosts.hostsChanged(
@@ -98,7 +100,8 @@ public final class StoreWatch {
      */
     public void observe(boolean leads, Moment now) {
         StoreState state = live.state();
-        // After slow probing, checks wait for new readings, so refusals are not evaluated until then either.
+        // While the store is dormant, or a new leader still has old readings, checks wait for new readings instead of
+        // being refused. So record no refusal during that time.
         boolean isAwaited = live.isDormant() || (leads && live.readings().mayBeTooOldForAnyCheck());
         boolean isKnown = state.equals(seen) && isAwaited == wasAwaited && now.nanos() < turnsAtNanos;
         if (!isServed || (isKnown && now.nanos() < refusals.dueNanos())) {

@@ -5,17 +5,24 @@ import dev.freno.server.stores.topology.ServerState.Source;
 import java.util.List;
 
 /**
- * Recognizes a primary that still has a replication channel. That is normal in a master-master pair whose passive
- * server is down, and after a switchover by a tool that runs {@code RESET REPLICA} without {@code ALL}.
+ * Recognizes a primary that still has a replication channel which is no longer in use (an "abandoned" channel). That is
+ * normal in a master-master pair whose passive server is down, and after a switchover by a tool that runs {@code RESET
+ * REPLICA} without {@code ALL}.
  *
  * <p>A writable relay that has lost its primary looks much the same. So a channel counts as abandoned only if there is
- * evidence of a promotion, and its source cannot be receiving writes or has been skipped by an operator.
+ * evidence of a promotion, and the channel's source cannot be receiving writes or has been skipped by an operator.
  */
 record AbandonedChannels(StoreFacts store) {
-    /** The replication status is read once a second, so two steps of a switchover can be seen in the wrong order. */
+    /**
+     * The tolerance when the times of two steps of a switchover are compared. Each server's replication status is read
+     * only once a second, so freno can see the steps in the wrong order.
+     */
     private static final long STATUS_DELAY_NANOS = 2_000_000_000L;
 
-    /** Returns whether a server is a primary although it has replication channels. */
+    /**
+     * Returns whether all replication channels of a writable server are left over from before its promotion, or lead to
+     * a passive partner that is down, so that the server counts as a primary.
+     */
     boolean areAllAbandoned(ServerFacts server) {
         if (store.configuredPrimary() != null
                 || server.sources().isEmpty()
@@ -29,7 +36,10 @@ record AbandonedChannels(StoreFacts store) {
                 && server.sources().stream().allMatch(channel -> isAbandoned(channel, server, replicas));
     }
 
-    /** Returns whether each source of a server is down or read-only, and is no relay for a primary further up. */
+    /**
+     * Returns whether every replication source of a server is down or read-only, and is not itself a relay of another
+     * primary.
+     */
     boolean haveNoActiveSource(ServerFacts server) {
         return server.sources().stream().allMatch(channel -> {
             ServerFacts source = store.server(channel.address());
@@ -59,7 +69,8 @@ record AbandonedChannels(StoreFacts store) {
         if (sawHandover(channel, server, source, replicas)) {
             return true;
         }
-        // After a timeout the source may be running in another data center, and be receiving writes there.
+        // A timeout does not prove that the replication source is down: the source may still be taking writes in
+        // another data center.
         boolean isDown = source.isStopped() || source.isKnownReadOnly() || !channel.isConnected();
         return isDown
                 && !mayHaveBeenWriting(source, server)
@@ -72,10 +83,12 @@ record AbandonedChannels(StoreFacts store) {
             return !channel.isReceiving() && server.hasUnexplainedTransactions();
         }
         if (channel.isReceiving()) {
-            // A channel to a machine that was switched off looks connected until replica_net_timeout has passed.
+            // The replication channel to a source whose machine was switched off looks connected until
+            // replica_net_timeout has passed.
             return source.isConnected() ? feedsOwnWrites(server, replicas) : store.hasChannel(source, server);
         }
-        // A source that freno has never reached may be a relay, so the skip alone proves nothing about this server.
+        // An operator has skipped the replication source. If freno has never reached that source, it may be just a
+        // relay, so further evidence is needed that this server is the primary.
         return source.state() != null
                 || !channel.isConnected()
                 || server.logsWithoutGtids()
@@ -83,7 +96,10 @@ record AbandonedChannels(StoreFacts store) {
                 || sawHandover(channel, server, source, replicas);
     }
 
-    /** Returns whether the source replicates from no server, as far as is known, other than its partner in a pair. */
+    /**
+     * Returns whether a replication source is not known to replicate from any server, other than its partner in a
+     * master-master pair.
+     */
     private boolean isTopOfChain(ServerFacts source, ServerFacts partner) {
         return !source.address().equals(partner.address())
                 && source.view() == null
@@ -95,7 +111,7 @@ record AbandonedChannels(StoreFacts store) {
         return sourcePosition != null && server.history().contains(sourcePosition);
     }
 
-    /** Returns whether a replica has transactions that were written on the server itself. */
+    /** Returns whether any replica of a server has applied transactions that originated on that server. */
     private static boolean feedsOwnWrites(ServerFacts server, List<ServerFacts> replicas) {
         return replicas.stream()
                 .map(replica -> replica.history().position())
@@ -103,8 +119,9 @@ record AbandonedChannels(StoreFacts store) {
     }
 
     /**
-     * Returns whether freno saw an operator reset the channel, or point a replica at the server, after the channel had
-     * stopped and after the source's last write.
+     * Returns whether freno has observed a step of a switchover: an operator reset the server's replication channel, or
+     * pointed a replica at the server. The step counts only if it came after the channel had stopped and after the last
+     * write on the channel's source.
      */
     private static boolean sawHandover(
             Source channel, ServerFacts server, ServerFacts source, List<ServerFacts> replicas) {
@@ -118,7 +135,10 @@ record AbandonedChannels(StoreFacts store) {
                         .anyMatch(replica -> replica.channelHistory().repointedNanos() > earliestNanos);
     }
 
-    /** Returns false for a source that freno has never reached, and for the passive server of a master-master pair. */
+    /**
+     * Returns whether a replication source that is now down or read-only may have been the active primary. Returns
+     * false for a source that freno has never reached, and for the passive server of a master-master pair.
+     */
     private boolean mayHaveBeenWriting(ServerFacts source, ServerFacts server) {
         if (source.state() == null) {
             return false;

@@ -4,8 +4,9 @@ import dev.freno.server.stores.topology.ServerState.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When freno saw the replication channels of a server change. Operators change channels during a promotion, so these
- * instants show a promotion even if nobody writes afterwards. Each is in monotonic nanoseconds, or {@link #NEVER}.
+ * The times at which freno saw the replication channels of a server change. Operators change channels during a
+ * promotion, so these times reveal a promotion even if the new primary has not written anything yet. Each time is in
+ * monotonic nanoseconds, or {@link #NEVER}.
  *
  * @param receivingNanos the last probe in which a channel was connected to its source
  * @param changedNanos the last probe that showed any change, such as {@code START REPLICA} or {@code RESET REPLICA}
@@ -13,13 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param removedNanos the last probe that showed that all channels are gone, as after {@code RESET REPLICA ALL}
  */
 public record ChannelHistory(long receivingNanos, long changedNanos, long repointedNanos, long removedNanos) {
-    /** Earlier than any real instant, and far enough from the limit of {@code long} to subtract from it. */
+    /**
+     * The time of an event that has never happened. The value is earlier than any real instant, and a duration can be
+     * subtracted from it without overflow.
+     */
     static final long NEVER = Long.MIN_VALUE / 2;
 
     public static final ChannelHistory NONE = new ChannelHistory(NEVER, NEVER, NEVER, NEVER);
 
     /**
-     * Returns the history after a probe of the replication status.
+     * Returns this history of a server's replication channels, updated with the result of a new replication status
+     * probe.
      *
      * @param previous the status in the probe before; null in the first probe
      */
@@ -42,7 +47,10 @@ public record ChannelHistory(long receivingNanos, long changedNanos, long repoin
         return state.refusal() != null && state.sources().isEmpty();
     }
 
-    /** A source that has moved to a new address is still the same source. */
+    /**
+     * Returns whether a replication status contains the given replication source. A source that has moved to a new
+     * address is recognized by its server id.
+     */
     private static boolean hasSource(ServerState state, Source source) {
         return state.sources().stream()
                 .anyMatch(known -> known.address().equals(source.address())

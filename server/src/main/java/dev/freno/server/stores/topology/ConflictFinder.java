@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Finds the servers whose primary is a matter of guessing, so that freno refuses instead of measuring their lag. */
+/**
+ * Finds the servers whose primary is ambiguous, as in a split brain. freno refuses checks instead of measuring the lag
+ * of these servers against a guessed primary.
+ */
 final class ConflictFinder {
     private final StoreFacts store;
     private final Roles roles;
@@ -20,14 +23,14 @@ final class ConflictFinder {
     }
 
     /**
-     * Returns the conflict that concerns each server; servers without one are absent.
+     * Returns, for each server whose primary is ambiguous, the two servers that may be its primary.
      *
      * @param writableRelays the relays that accept writes, and on which freno has seen writes
      */
     static Map<InstanceKey, Conflict> find(
             StoreFacts store, Roles roles, Map<InstanceKey, Claim> claims, Set<InstanceKey> writableRelays) {
         ConflictFinder finder = new ConflictFinder(store, roles);
-        // Sorted, so that the text stays the same while the conflict lasts.
+        // Process the servers in address order, so that a lasting conflict always produces the same message.
         new TreeMap<>(claims).forEach(finder::addCompetingWriters);
         if (store.configuredPrimary() == null) {
             for (ServerFacts server : new TreeMap<>(store.servers()).values()) {
@@ -53,7 +56,8 @@ final class ConflictFinder {
         for (InstanceKey replacedAddress : new TreeSet<>(claim.replaced())) {
             ServerFacts replaced = store.server(replacedAddress);
             if (replaced != null && mayStillBePrimary(replaced, claimant)) {
-                // The claimant's own replicas lack nothing in either reading, so their lag is measured as usual.
+                // The replicas of the promoted server get all writes whichever of the two servers is the true primary,
+                // so their lag is measured as usual.
                 Conflict conflict = splitBrain(claimant, replaced);
                 store.servers().values().stream()
                         .filter(server -> isInTree(server, replaced) && !isInTree(server, claimant))
@@ -62,7 +66,10 @@ final class ConflictFinder {
         }
     }
 
-    /** Returns whether a replaced server looks like a working primary, and nothing proves that it was replaced. */
+    /**
+     * Returns whether a primary that seems to have been replaced in a failover still looks like a working primary, and
+     * nothing proves the failover.
+     */
     private boolean mayStillBePrimary(ServerFacts replaced, ServerFacts claimant) {
         boolean isProven = store.isConfiguredPrimary(claimant)
                 || store.isSkipped(replaced)
@@ -81,7 +88,10 @@ final class ConflictFinder {
         return new Conflict(Situation.SPLIT_BRAIN, claimant.address(), other.address(), evidence);
     }
 
-    /** Adds a server that acts as a primary below a source that is down or read-only, if its promotion is unproven. */
+    /**
+     * Records a conflict for a server that acts as a primary but still has a replication channel to a source that is
+     * down or read-only, if nothing proves that the server was promoted.
+     */
     private void addUnconfirmedPromotion(ServerFacts server, boolean isWritableRelay) {
         if (!server.usesClassicReplication()
                 || !server.acceptsWrites()

@@ -1,8 +1,8 @@
 package dev.freno.server.stores.topology;
 
 /**
- * The present situation of a store, for people. No check is decided by it.
+ * A description of a store's replication topology for operators, such as "clean promotion". It never affects checks.
  *
- * @param detail a part of a sentence that names the servers concerned
+ * @param detail a clause that names the servers concerned, such as "db2 has replaced db1"
  */
 public record Diagnosis(Situation situation, String detail) {}

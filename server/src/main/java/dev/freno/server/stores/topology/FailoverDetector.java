@@ -30,11 +30,14 @@ record FailoverDetector(StoreFacts store) {
     private static final long CONCURRENT_WRITES_NANOS = 3_000_000_000L;
 
     /**
-     * The evidence that one server is a primary.
+     * The evidence that a server has been promoted to primary.
      *
-     * @param replaced the servers that lack its transactions, and are older primaries or stopped replicas
-     * @param rivals the writable servers that lack its transactions, and may be the primary just as well
-     * @param hasAbandonedChannels whether its replication channels are left over, see {@link AbandonedChannels}
+     * @param replaced the servers that lack the promoted server's transactions, and are former primaries or stopped
+     *     replicas
+     * @param rivals the writable servers that lack the promoted server's transactions, and may be the primary just as
+     *     well
+     * @param hasAbandonedChannels whether the promoted server's replication channels are left over, see
+     *     {@link AbandonedChannels}
      */
     record Claim(Set<InstanceKey> replaced, Set<InstanceKey> rivals, boolean hasAbandonedChannels) {
         static final Claim NONE = new Claim(Set.of(), Set.of(), false);
@@ -50,7 +53,7 @@ record FailoverDetector(StoreFacts store) {
         RIVAL
     }
 
-    /** Returns the claim of each server that has one. */
+    /** Returns the evidence of a promotion for each server that appears to have been promoted. */
     Map<InstanceKey, Claim> findClaims() {
         Map<InstanceKey, Claim> claims = new HashMap<>();
         for (ServerFacts server : store.servers().values()) {
@@ -63,8 +66,9 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /**
-     * Returns whether the claims still hold after a probe of one server. A new position can change that server's own
-     * claim, and can end claims that concern the server. Other claims are found when their own server is probed.
+     * Returns whether the evidence of promotions is still the same after a probe of one server. Only two things can
+     * have changed: the evidence for the probed server, and evidence that names it as a former or rival primary. New
+     * evidence for other servers is found when those servers are probed.
      */
     boolean isUnchangedAfterProbe(Map<InstanceKey, Claim> claims, ServerFacts probed) {
         if (!claimOf(probed).equals(claims.getOrDefault(probed.address(), Claim.NONE))) {
@@ -107,14 +111,18 @@ record FailoverDetector(StoreFacts store) {
                 }
             }
         }
-        // An operator who skips this server has chosen the other one, provided that the other one answers.
+        // If an operator has skipped this candidate for primary, the operator has chosen the competing server as the
+        // primary, provided that the competing server is reachable.
         if (store.isSkipped(server) && (!rivals.isEmpty() || replaced.stream().anyMatch(store::isConnected))) {
             return Claim.NONE;
         }
         return new Claim(Set.copyOf(replaced), Set.copyOf(rivals), hasAbandonedChannels);
     }
 
-    /** Returns false if all transactions that were written on the server are errant ones. */
+    /**
+     * Returns whether a server's own transactions may have been written while it was a primary, rather than all being
+     * errant transactions on a replica.
+     */
     private static boolean mayHaveBeenPromoted(ServerFacts server) {
         if (server.isKnownReadOnly()) {
             return server.history().localWrites().mayBeOfPrimary();
@@ -122,16 +130,21 @@ record FailoverDetector(StoreFacts store) {
         return server.sources().isEmpty() || server.hasUnexplainedTransactions();
     }
 
-    /** Returns the relation of a server to another one that lacks the server's local transactions. */
+    /**
+     * Decides whether a server has replaced another server as the primary, competes with it in a split brain, or
+     * neither. The other server lacks transactions that originated on the first one.
+     */
     private Relation compare(ServerFacts server, ServerFacts other) {
         boolean hasAllOfOther = server.history().contains(position(other));
         boolean wroteLast = server.history().lastWriteNanos() > other.history().lastWriteNanos();
         Relation byAge = hasAllOfOther || wroteLast ? Relation.REPLACED : Relation.NONE;
         if (!other.isConnected() || other.isKnownReadOnly()) {
-            // A write that freno cannot explain matters only beside a server that would otherwise count as the primary.
+            // A read-only server has written, and freno could not observe in which role. That is no evidence of a
+            // promotion if the other server is itself down or read-only.
             boolean isUnexplained =
                     server.isKnownReadOnly() && server.history().localWrites().kind() == LocalWrites.Kind.UNOBSERVED;
-            // A relay with a heartbeat writes last, too, when its source becomes read-only for a switchover.
+            // When a primary becomes read-only for a switchover, a relay that writes a heartbeat also has the most
+            // recent write. That does not make the relay the new primary.
             boolean isBehindSource = other.isKnownReadOnly() && !hasAllOfOther && store.isBelow(server, other);
             return isUnexplained || isBehindSource ? Relation.NONE : byAge;
         }
@@ -148,8 +161,9 @@ record FailoverDetector(StoreFacts store) {
             return server.history().localWrites().mayBeOfPrimary() ? Relation.REPLACED : byAge;
         }
         if (store.isBelow(server, other)) {
-            // Replicas that are measured against this server get the source's transactions, too, if it has them all.
-            // After a freeze of freno, the source's position can be from before the channel stopped.
+            // If the promoted server has all transactions of its former source, its replicas get those too, so it can
+            // safely count as the primary. That needs a position of the source from after the channel stopped, which
+            // may be missing after freno itself was frozen.
             boolean isCurrent =
                     other.history().probedNanos() >= server.channelHistory().changedNanos();
             if (hasAllOfOther && isCurrent && !store.directReplicasOf(server).isEmpty()) {
@@ -161,15 +175,18 @@ record FailoverDetector(StoreFacts store) {
         return !hasAllOfOther && areBothWriting(server, other) ? Relation.RIVAL : byAge;
     }
 
-    /** A server never replaces a writable source whose transactions it lacks: its replicas still need those. */
+    /**
+     * Treats a server as a rival, not the successor, of a writable upstream source whose transactions it lacks, because
+     * the server's replicas still need those transactions.
+     */
     private Relation rivalIfSource(ServerFacts server, ServerFacts other, boolean hasAllOfOther, Relation byAge) {
         return byAge == Relation.REPLACED && !hasAllOfOther && store.isBelow(server, other) ? Relation.RIVAL : byAge;
     }
 
     /**
-     * Returns whether an operator removed the replication channels of a server after the last write of a former
-     * primary. The former primary can have more transactions, which the failover lost, and has not replaced that
-     * server.
+     * Returns whether an operator removed the replication channels of a server, as in a promotion, after the last write
+     * of a former primary. The former primary then does not count as the newer one, even if it has extra transactions
+     * that were lost in the failover.
      */
     private static boolean wasPromotedAfter(ServerFacts promoted, ServerFacts former) {
         long removedNanos = promoted.channelHistory().removedNanos();
@@ -189,12 +206,15 @@ record FailoverDetector(StoreFacts store) {
                 && isInUse(other);
     }
 
-    /** Returns false if the other server has gone on writing for a while since the last write of this server. */
+    /** Returns whether a server wrote last, or less than three seconds before the last write of the other server. */
     private static boolean wroteRecently(ServerFacts server, ServerFacts other) {
         return server.history().lastWriteNanos() > other.history().lastWriteNanos() - CONCURRENT_WRITES_NANOS;
     }
 
-    /** Returns false for a server that has left the store, and is probed only because it has a claim. */
+    /**
+     * Returns whether the store lists a server, or a replica replicates from it. Otherwise freno probes the server only
+     * because it appears to have been promoted.
+     */
     private boolean isInUse(ServerFacts server) {
         return store.listed().contains(server.address())
                 || !store.directReplicasOf(server).isEmpty();
@@ -206,8 +226,9 @@ record FailoverDetector(StoreFacts store) {
     }
 
     /**
-     * Returns whether a running channel brings the writes of a primary. A promoted server whose channel was not reset
-     * reconnects when the old primary returns, but the old primary has nothing to send until it writes again.
+     * Returns whether a running replication channel delivers the writes of a primary. That is not the case if a
+     * promoted server's channel was never reset and has reconnected to the old primary, which has returned but has not
+     * written since.
      */
     private boolean carriesWritesOfPrimary(Source channel, ServerFacts replica) {
         if (!channel.isReceiving()) {
@@ -222,7 +243,11 @@ record FailoverDetector(StoreFacts store) {
         return !writer.address().equals(replica.address()) && !wasPromotedDuringOutage(replica, writer);
     }
 
-    /** A heartbeat that ran before the outage goes on during it, and shows a promotion only if replicas were moved. */
+    /**
+     * Returns whether a server was promoted while the former primary was unreachable. Writes during the outage are not
+     * enough if the server already wrote a heartbeat as a replica; then other replicas must also have been pointed at
+     * the server.
+     */
     private boolean wasPromotedDuringOutage(ServerFacts server, ServerFacts formerPrimary) {
         LocalWrites writes = server.history().localWrites();
         boolean isDemoted =
@@ -236,7 +261,10 @@ record FailoverDetector(StoreFacts store) {
                                         > formerPrimary.history().lostNanos()));
     }
 
-    /** Returns the server at the top of a chain of replicas or, in a circle, the server that wrote last. */
+    /**
+     * Follows replication channels upstream, and returns the server at the top of the chain. With circular replication,
+     * returns the server that wrote last.
+     */
     private ServerFacts findWriter(ServerFacts bottom) {
         Set<ServerFacts> chain = new LinkedHashSet<>();
         ServerFacts next = bottom;
@@ -251,9 +279,13 @@ record FailoverDetector(StoreFacts store) {
                 chain, Comparator.comparingLong(server -> server.history().lastWriteNanos()));
     }
 
-    /** Returns false for the primaries of two shards, and for two sources of one multi-source replica. */
+    /**
+     * Returns whether two servers belong to the same replicated database, so that one can have replaced the other.
+     * Returns false for the primaries of two shards, and for two sources of one multi-source replica.
+     */
     private boolean haveCommonHistory(ServerFacts one, ServerFacts other) {
-        // A server_id may repeat across clusters. A server_uuid repeats only at a second address or on a cloned disk.
+        // Make sure that these are two different servers. Equal server_ids may come from unrelated clusters, so such
+        // servers are not compared. Equal server_uuids mean one server at two addresses, or a cloned disk.
         boolean areTwoServers =
                 ServerState.isUuid(one.id()) ? !one.isSameAs(other) : !one.id().equals(other.id());
         return areTwoServers
@@ -271,7 +303,10 @@ record FailoverDetector(StoreFacts store) {
         return position(server).continues(position(other), ancestorIds);
     }
 
-    /** Compares addresses only: an equal {@code server_id} does not prove a common history. */
+    /**
+     * Returns whether a replica has a replication channel to the source's address. Server ids are not compared, because
+     * unrelated servers can have the same {@code server_id}.
+     */
     private static boolean hasChannelTo(ServerFacts replica, ServerFacts source) {
         return replica.sources().stream().anyMatch(channel -> channel.address().equals(source.address()));
     }

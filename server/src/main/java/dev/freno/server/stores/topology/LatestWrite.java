@@ -25,7 +25,9 @@ public record LatestWrite(
         this(position, readOnly, 0);
     }
 
-    /** Returns the result of a probe that the server answered with an error, for example during its shutdown. */
+    /**
+     * Returns the result of a position probe that the server answered with an error, for example during its shutdown.
+     */
     public static LatestWrite failed(Note error) {
         return new LatestWrite(null, false, 0, error);
     }

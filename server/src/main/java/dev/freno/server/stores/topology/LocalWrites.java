@@ -25,20 +25,27 @@ public record LocalWrites(
         boolean wroteAsReplica) {
     static final LocalWrites NONE = new LocalWrites(null, null, ChannelHistory.NEVER, Kind.NOT_SEEN, false, false);
 
-    /** The role of a server during its own writes. */
+    /** The role that a server had when transactions were written on it. */
     public enum Kind {
-        /** freno has seen no write since it began to probe the server, or since the server became a replica. */
+        /**
+         * freno has seen no write on the server since it began to probe the server, or since the server became a
+         * replica.
+         */
         NOT_SEEN,
-        /** The server was read-only, or replicated from a writable primary. */
+        /** The writes are errant transactions: the server was read-only, or replicated from a writable primary. */
         ERRANT,
-        /** The server is read-only now, but may have been promoted and demoted between two probes. */
+        /**
+         * The server's role during its writes is unknown. The server is read-only now, but may have been promoted and
+         * demoted between two probes.
+         */
         UNOBSERVED,
-        /** The server was writable, and did not replicate from a writable primary. */
+        /** The server wrote as a primary: it was writable, and did not replicate from a writable primary. */
         AS_PRIMARY
     }
 
     /**
-     * The circumstances of a probe that returned a position.
+     * The server's replication state at the time of a probe, which decides whether a new write is an errant
+     * transaction.
      *
      * @param isReplicating whether the server is a replica with a running channel, below primaries that accept writes
      * @param hasWritablePrimary whether the server's primaries answer and accept writes, so that no failover is due
@@ -54,7 +61,7 @@ public record LocalWrites(
             boolean isLate) {}
 
     /**
-     * Returns the local writes after a probe.
+     * Returns this record of a server's own transactions, updated with the result of a new probe.
      *
      * @param latest the GTIDs with the server's own id in that probe
      * @param isFirstOnConnection whether the probe is the first after an outage, so that new writes can be of any age
@@ -84,7 +91,8 @@ public record LocalWrites(
         if (probe.isReadOnly() == null) {
             return with(all, nanos, kind, true);
         }
-        // During a failover, a first write may come from a brief promotion. Further writes show a heartbeat.
+        // If a read-only server has a first write while no primary is writable, the server may have been promoted
+        // briefly during a failover. Repeated writes are errant transactions, such as a heartbeat.
         return kind == Kind.NOT_SEEN && !probe.hasWritablePrimary()
                 ? with(all, writeNanos, Kind.UNOBSERVED, false)
                 : with(all, lastWriteNanos, Kind.ERRANT, false);
@@ -94,24 +102,32 @@ public record LocalWrites(
         return new LocalWrites(all, errant, writeNanos, latestKind, isUnchecked, wroteAsReplica);
     }
 
-    /** Returns the local writes after the connection was lost: a pending check of {@code read_only} comes too late. */
+    /**
+     * Returns this record of a server's own transactions after freno has lost the connection. If the first observed
+     * write was waiting for a probe of {@code read_only}, the server's role during that write is now unknown.
+     */
     LocalWrites recordOutage() {
         return needsReadOnlyCheck && kind == Kind.NOT_SEEN
                 ? with(transactions, lastWriteNanos, Kind.UNOBSERVED, false)
                 : this;
     }
 
-    /** Returns the local writes after the binary log was reset: GTIDs start at 1 again, so the old ones are dropped. */
+    /**
+     * Returns this record without the server's old GTIDs, because the binary log was reset and GTIDs start at 1 again.
+     */
     LocalWrites recordLogReset() {
         return new LocalWrites(null, null, lastWriteNanos, kind, false, wroteAsReplica);
     }
 
-    /** Returns whether the server already had all of these GTIDs while it replicated from a writable primary. */
+    /**
+     * Returns whether all of these GTIDs are errant transactions, which the server already had while it replicated from
+     * a writable primary.
+     */
     boolean areErrant(Position own) {
         return errant != null && errant.getClass() == own.getClass() && errant.covers(own);
     }
 
-    /** Returns whether freno has seen a write that can be that of a primary. */
+    /** Returns whether freno has seen a write that the server may have made as a primary. */
     boolean mayBeOfPrimary() {
         return kind == Kind.AS_PRIMARY || kind == Kind.UNOBSERVED;
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last change of a store's primary. freno stops probing an old primary that the store does not list, so this is
- * remembered to name the {@link Situation}.
+ * The last change of a store's primary. It is remembered so that {@code freno explain} can report a failover, because
+ * freno stops probing an old primary that the store does not list.
  *
  * @param current the last server that was the store's only writable primary; null if there has been none
  * @param previous the primary before that; null if freno has seen no other
@@ -16,9 +16,9 @@ record Promotion(@Nullable Primary current, @Nullable Primary previous) {
     static final Promotion NONE = new Promotion(null, null);
 
     /**
-     * A present or former primary.
+     * The address, id and position of the current or a former primary.
      *
-     * @param position its position when the topology was last computed; null if it has reported none
+     * @param position the primary's position when the topology was last computed; null if it has reported none
      */
     record Primary(InstanceKey address, String id, @Nullable Position position) {
         static Primary of(ServerFacts server) {
@@ -26,7 +26,7 @@ record Promotion(@Nullable Primary current, @Nullable Primary previous) {
         }
     }
 
-    /** Returns the last change of the primary, given newly computed roles. */
+    /** Updates the current and the previous primary from the newly computed replication roles. */
     Promotion update(StoreFacts store, Roles roles) {
         Primary last = current;
         ServerFacts lastFacts = last == null ? null : store.server(last.address());
@@ -46,7 +46,7 @@ record Promotion(@Nullable Primary current, @Nullable Primary previous) {
         if (primary == null || (last != null && primary.id().equals(last.id()))) {
             return new Promotion(last, previous);
         }
-        // A primary that is still one, such as that of a second shard, has not been replaced.
+        // If the last known primary is still a primary, as when the store lists two shards, no failover has happened.
         boolean isReplaced = last != null
                 && (!roles.isPurePrimary(last.address()) || last.address().equals(primary.address()));
         return new Promotion(Primary.of(primary), isReplaced ? last : null);

@@ -104,7 +104,8 @@ public record Roles(
                 .collect(Collectors.toUnmodifiableSet());
         InstanceKey readOnlyPrimary = writers.isEmpty()
                 ? primaries.keySet().stream()
-                        // A replaced primary counts as read-only even if it is not, so its successor is named.
+                        // Report the promoted server as the read-only primary, and not the primary that it replaced,
+                        // which is treated as read-only even if it is writable.
                         .min(Comparator.comparing((InstanceKey primary) -> !replacedBy.containsKey(primary))
                                 .thenComparing(Comparator.naturalOrder()))
                         .orElse(null)
@@ -123,7 +124,8 @@ public record Roles(
         Map<InstanceKey, Set<InstanceKey>> primariesOf = new HashMap<>();
         ends.forEach((server, upstream) -> {
             ServerState state = Objects.requireNonNull(states.get(server));
-            // Galera nodes often share a server_id, so an unreachable node is not an alias of a live one.
+            // Galera nodes often share a server_id. So an unreachable node must not be mistaken for a second address of
+            // a writable node.
             boolean isUnreachableNode = state.view() != null && state.refusal() != null;
             boolean writes = primaries.containsKey(server) && !readOnly.contains(server) && !isUnreachableNode;
             Set<InstanceKey> counted =
@@ -150,7 +152,10 @@ public record Roles(
                 states.values().stream().anyMatch(state -> state.view() != null) ? origins(states, byId) : Map.of());
     }
 
-    /** Returns whether a server without a source is the one that {@code Primary} names by a service address. */
+    /**
+     * Returns whether a server without a replication source is the primary that the {@code Primary} setting names by
+     * another address, such as a virtual IP address.
+     */
     private static boolean isAliasOf(ServerState state, @Nullable ServerState primary) {
         return primary != null
                 && state.isOfTheSameAs(primary)
@@ -168,7 +173,8 @@ public record Roles(
         for (InstanceKey server : states.keySet()) {
             Set<InstanceKey> upstream = primariesAbove(server, sources, Set.of());
             upstream.add(server);
-            // One server may have several addresses.
+            // One server may be probed at several addresses, so map each address to the one that stands for the
+            // server's id.
             origins.put(
                     server,
                     upstream.stream()
@@ -179,9 +185,10 @@ public record Roles(
     }
 
     /**
-     * Returns the addresses at which freno reaches another server than the replicas do, each with the id of the server
-     * that the replicas reach. If the server that freno reaches is a replica, its channel still leads to the right
-     * primary, and the address is not returned.
+     * Returns the source addresses that lead freno to a different server than they lead the replicas, as after a
+     * virtual IP address has moved. Each address maps to the id of the server that the replicas are connected to. An
+     * address is not returned if freno reaches a replica there, because that replica's channel still leads to the right
+     * primary.
      */
     private static Map<InstanceKey, String> findMovedAddresses(Map<InstanceKey, ServerState> states) {
         Map<InstanceKey, String> movedAddresses = new HashMap<>();
@@ -202,7 +209,8 @@ public record Roles(
     }
 
     /**
-     * Returns whether every running channel leads to another server than the one that freno reaches as the primary.
+     * Returns whether all running replication channels are connected to a different server than the one that freno
+     * reaches at the address of the configured primary.
      */
     private static boolean isBypassed(InstanceKey primary, Map<InstanceKey, ServerState> states) {
         ServerState reached = states.get(primary);
@@ -247,14 +255,17 @@ public record Roles(
         for (Source source : state.sources()) {
             InstanceKey address = source.address();
             followed.add(address);
-            // A stopped channel may show the id of an earlier source, so the id in a running channel is preferred.
+            // A stopped channel may still show the server id of an earlier source. So prefer the id that a running
+            // channel to the same address reports.
             String latest = movedAddresses.getOrDefault(address, "");
             String id = source.isConnected() && (source.isReceiving() || latest.isEmpty()) ? source.id() : latest;
             if (movedAddresses.containsKey(address) || (source.isConnected() && !states.containsKey(address))) {
-                // freno may reach the source only at another address than the replica does.
+                // The replica may use an address for its source that freno cannot use, so look the source up by its
+                // server id.
                 sources.add(byId.getOrDefault(id, address));
             } else if (states.containsKey(address) || !anyConnected) {
-                // Beside a channel in use, a channel that was never started counts only if its source answers.
+                // If the replica also has a channel in use, a channel that was never started counts only if freno can
+                // reach that channel's source.
                 sources.add(address);
             }
         }
@@ -274,8 +285,9 @@ public record Roles(
     }
 
     /**
-     * Returns the sources that count for one server. A cluster node is compared only with the other nodes, so their
-     * own sources are hidden from it. A source outside of the cluster counts only for the node that replicates from it.
+     * Returns the replication sources of all servers as they apply to the lag of one server. A node of a Galera cluster
+     * or replication group is compared directly with the other nodes, so the sources of those nodes are removed. An
+     * external source therefore counts only for the node that replicates from it.
      */
     private static Map<InstanceKey, Set<InstanceKey>> asSeenBy(
             InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources, Map<InstanceKey, ServerState> states) {
@@ -306,7 +318,10 @@ public record Roles(
         return all;
     }
 
-    /** Returns the primaries above a server: sources without a source, members of a circle, and promoted servers. */
+    /**
+     * Returns the primaries upstream of a server: its direct or indirect sources that have no source of their own, take
+     * part in circular replication, or have been promoted.
+     */
     private static Set<InstanceKey> primariesAbove(
             InstanceKey server, Map<InstanceKey, Set<InstanceKey>> sources, Set<InstanceKey> writers) {
         Set<InstanceKey> ends = new HashSet<>();
@@ -333,7 +348,7 @@ public record Roles(
         return above;
     }
 
-    /** Returns the same roles, with further servers that freno must probe. */
+    /** Returns a copy of these roles with additional servers that freno must probe. */
     Roles alsoProbing(Set<InstanceKey> servers) {
         Set<InstanceKey> all = new HashSet<>(followed);
         all.addAll(servers);
@@ -354,7 +369,10 @@ public record Roles(
         return isPrimary(server) && !primariesOf.containsKey(server);
     }
 
-    /** Returns whether these roles differ from earlier ones only by further replicas, so that all lags stay valid. */
+    /**
+     * Returns whether these replication roles differ from the earlier ones only by added replicas, so that all measured
+     * lags stay valid.
+     */
     public boolean onlyAddsTo(Roles before) {
         return primaries.equals(before.primaries)
                 && primaries.keySet().stream().allMatch(server -> isPurePrimary(server) == before.isPurePrimary(server))

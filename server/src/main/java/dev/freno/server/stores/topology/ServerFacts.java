@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read-only view of what the probes have found out about the server at one address. It is a view rather than a copy
- * because the topology is checked after each probe, and a store can have a thousand servers.
+ * A read-only view of the probe results of the server at one address. It is a view rather than a copy because the
+ * topology is checked after each probe, and a store can have a thousand servers.
  */
 public interface ServerFacts {
     InstanceKey address();
@@ -90,7 +90,8 @@ public interface ServerFacts {
     }
 
     /**
-     * Returns whether the id identifies the server. The nodes of a Galera cluster often share one {@code server_id}.
+     * Returns whether the server has an id that identifies it. That is not so for the nodes of a Galera cluster or
+     * replication group: Galera nodes often share one {@code server_id}.
      */
     default boolean hasUniqueServerId() {
         return !id().isEmpty() && view() == null;

@@ -36,7 +36,7 @@ public record ServerState(
         @Nullable LatestWrite written,
         @Nullable View view,
         int standbys) {
-    /** Creates the status of a server whose id is unique without the name of its machine. */
+    /** Creates the replication status of a server whose id is unique without its machine's host name. */
     public ServerState(
             String id,
             List<Source> sources,
@@ -65,38 +65,42 @@ public record ServerState(
         return new ServerState(id, List.of(), null, false, why, refusal, null, null, null);
     }
 
-    /** Returns the error of the probe as a reading, for each metric that needs the replication status. */
+    /**
+     * Converts the error of a failed replication status probe into a failed reading, for the metrics that need that
+     * status.
+     */
     public Failure refused(long atNanos) {
         return new Failure(
                 Objects.requireNonNull(refusal, "it refuses"), Objects.requireNonNull(note, "it says why"), atNanos);
     }
 
-    /** Returns this status with a newer applied position. */
+    /** Returns a copy of this replication status with a newer applied position. */
     public ServerState at(Position latest) {
         return new ServerState(
                 id, machine, sources, latest, hasOwnSignal, note, refusal, term, written, view, standbys);
     }
 
-    /** Returns this status with the server's view of its cluster. */
+    /** Returns a copy of this replication status with the server's view of its Galera cluster or replication group. */
     public ServerState in(@Nullable View clusterView) {
         return new ServerState(
                 id, machine, sources, applied, hasOwnSignal, note, refusal, term, written, clusterView, standbys);
     }
 
-    /** Returns this status with the name of the server's machine. */
+    /** Returns a copy of this replication status with the host name of the server's machine. */
     public ServerState on(String machineName) {
         return new ServerState(
                 id, machineName, sources, applied, hasOwnSignal, note, refusal, term, written, view, standbys);
     }
 
-    /** Returns this status with the number of standbys that the server reports. */
+    /** Returns a copy of this replication status with the number of standbys that the primary reports. */
     public ServerState feeding(int others) {
         return new ServerState(id, machine, sources, applied, hasOwnSignal, note, refusal, term, written, view, others);
     }
 
     /**
-     * Returns the part of this status that stays valid while the server is unreachable. A cluster node keeps only its
-     * identity and its view, because it may have left the cluster since.
+     * Returns the part of this replication status that stays valid while the server is unreachable. A node of a Galera
+     * cluster or replication group keeps only its identity and its view of the cluster, because it may have left the
+     * cluster since.
      */
     public ServerState whileUnreachable() {
         return view == null
@@ -128,7 +132,7 @@ public record ServerState(
         return sources.isEmpty() && refusal == null && term == null;
     }
 
-    /** Returns this status as it would be after {@code RESET REPLICA ALL}. */
+    /** Returns this replication status without its channels, as it would be after {@code RESET REPLICA ALL}. */
     ServerState withoutSources() {
         return new ServerState(
                 id, machine, List.of(), null, hasOwnSignal, null, refusal, term, written, view, standbys);
@@ -140,8 +144,9 @@ public record ServerState(
     }
 
     /**
-     * Returns whether this server belongs to another database than the server that had its address before. A rebuilt
-     * replica has a new id, but the same source, and so belongs to the same database.
+     * Returns whether this server belongs to a different replicated database than the server that had its address
+     * before. A rebuilt replica has a new server id but the same replication source, and so belongs to the same
+     * database.
      */
     public boolean isOfAnotherDatabaseThan(ServerState before) {
         if (id.isEmpty() || before.id.isEmpty() || id.equals(before.id)) {
@@ -156,7 +161,8 @@ public record ServerState(
     }
 
     /**
-     * Returns whether the server is a node of the named cluster, whose nodes do not report each other's addresses.
+     * Returns whether the server is a node of the Galera cluster with this id. The id is recorded only for clusters
+     * whose nodes do not report each other's addresses.
      */
     public boolean isIn(String clusterId) {
         return view != null && view.cluster.equals(clusterId);
@@ -182,7 +188,7 @@ public record ServerState(
             this(size, 0, "", "");
         }
 
-        /** Returns the number of members that have data. */
+        /** Returns the number of cluster members that hold data, which excludes arbitrators such as {@code garbd}. */
         public int nodes() {
             return size - arbitrators;
         }
@@ -218,8 +224,9 @@ public record ServerState(
         }
 
         /**
-         * Returns whether freno reaches another server at this address than the replica does. That happens when a
-         * virtual IP address moves while old connections stay open. It does not matter which node of a cluster answers.
+         * Returns whether the replica is connected to a different server than the one that freno reaches at the same
+         * address. That happens when a virtual IP address moves while old connections stay open. Two nodes of one
+         * cluster do not count as different servers.
          *
          * @param reached the status of the server that freno reaches at the address
          */

@@ -37,7 +37,7 @@ public enum Situation {
     CLONED_UUID,
     /** Two servers with a common history may each be the primary. */
     SPLIT_BRAIN,
-    /** None of the other situations applies. */
+    /** freno cannot determine which server is the primary. */
     CANNOT_TELL;
 
     /** Returns the name that the manual and {@code freno explain} use, such as "clean promotion". */

@@ -14,17 +14,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Names the {@link Situation} of a store. If several apply, the one that most needs an operator is chosen. */
+/**
+ * Determines a store's replication situation, such as a failover or a split brain, for {@code freno explain}. If
+ * several situations apply, the one that most needs an operator's attention is chosen.
+ */
 final class SituationFinder {
     private final StoreFacts store;
     private final Topology topology;
     private final Roles roles;
     private final Promotion promotion;
 
-    /** All servers that are probed, sorted by address so that the same facts give the same text. */
+    /** All probed servers, sorted by address so that the same topology always produces the same message. */
     private final List<ServerFacts> servers;
 
-    /** The servers that are listed and not skipped. */
+    /** The servers that the store lists and that no operator has skipped. */
     private final List<ServerFacts> counted;
 
     SituationFinder(StoreFacts store, Topology topology, Promotion promotion) {
@@ -175,7 +178,8 @@ final class SituationFinder {
             }
             for (Source channel : primary.sources()) {
                 ServerFacts source = store.server(channel.address());
-                // A source that freno has never reached counts as a passive primary, unless freno saw a promotion.
+                // If freno has never reached the primary's replication source, assume that the source is the passive
+                // server of a master-master pair, unless freno saw replicas being pointed at the primary.
                 boolean isPair = source != null
                         && (source.state() == null ? !hasRepointedReplica(primary) : store.hasChannel(source, primary));
                 if (source != null && isPair && channel.isConnected() && !source.isConnected()) {

@@ -11,16 +11,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a split brain in a Galera cluster or a replication group. After a network partition, each part can go on
- * accepting writes and report that it is healthy. So the position of a node proves nothing while another server of the
- * store may be writing in another part.
+ * Detects a split brain in a Galera cluster or a replication group. After a network partition, each side can go on
+ * accepting writes and report that it is healthy. So a node's position does not prove a low lag while another server of
+ * the store may be accepting writes on the other side.
  */
 public record SplitBrainCheck(StoreFacts store, Roles roles) {
     private static final int NO_CLUSTER = Integer.MAX_VALUE;
 
     /**
-     * Returns why a server may lack the writes of another part of its cluster, as a part of a sentence; null if it
-     * cannot, or if there is no cluster.
+     * Returns a clause for an error message that explains why a server may lack writes from another partition of its
+     * Galera cluster or replication group. Returns null if there is no such risk, or no cluster.
      *
      * @param above the server's primaries
      */
@@ -67,7 +67,8 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
             ServerFacts facts = store.servers().get(other);
             boolean hasStatus = facts != null && facts.reportsReplicationStatus();
             boolean isNode = hasStatus ? view(other) != null : store.listed().contains(other);
-            // A lone node reports the same size after a partition as in a cluster of one, so every host matters.
+            // A node that is alone reports a cluster size of 1, whether it was partitioned off or never had peers. So
+            // any other host of the store may be in another partition.
             boolean counts = isNode || (partSize <= 1 && (facts != null || above.isEmpty()));
             if (!counts || (facts != null && facts.isStopped())) {
                 continue;
@@ -78,17 +79,19 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
                     return other;
                 }
             } else if (!hasStatus || view(other) != null || !isTogether) {
-                // An unreachable server that was last seen as a replica of this part writes nothing itself.
+                // Count this unreachable server as a possible member of another partition. That excludes servers that
+                // were last seen as ordinary replicas of this partition, because they accept no writes.
                 unreachable.add(other);
             }
         }
-        // A smaller part has no quorum, and accepts no writes unless an operator bootstraps it.
+        // If the unreachable servers are fewer than the nodes of this partition, they have no quorum, and accept no
+        // writes unless an operator bootstraps them.
         return unreachable.isEmpty() || unreachable.size() < partSize ? null : unreachable.getFirst();
     }
 
     /**
-     * Returns why the nodes that answer do not add up to the cluster size that they report; null if they do. This is
-     * for clusters whose nodes do not report each other's addresses.
+     * Returns why the number of reachable Galera nodes differs from the cluster size that the nodes report; null if the
+     * numbers agree. Used for clusters whose nodes do not report each other's addresses.
      */
     private @Nullable String findMiscount(String cluster) {
         int size = 0;
@@ -99,7 +102,7 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
             View view = state == null ? null : state.view();
             if (state != null && view != null && state.isIn(cluster) && state.refusal() == null) {
                 size = Math.max(size, view.nodes());
-                // One node may be probed at several addresses.
+                // Count nodes by their id, because one node may be probed at several addresses.
                 nodes.add(view.node().isEmpty() ? each.getKey().toString() : view.node());
             }
         }
@@ -116,8 +119,9 @@ public record SplitBrainCheck(StoreFacts store, Roles roles) {
     }
 
     /**
-     * Returns whether a host explains why a node is missing from the count: it is ignored, it has left the cluster and
-     * accepts no writes, or it is an unreachable node that refuses checks by itself.
+     * Returns whether a host accounts for a Galera node that is missing among the reachable ones. That is so if the
+     * host is in {@code IgnoreHosts}, has left the cluster and accepts no writes, or is an unreachable node whose
+     * failure refuses checks anyway.
      */
     private boolean explainsMissing(InstanceKey host, String cluster) {
         ServerFacts facts = store.servers().get(host);

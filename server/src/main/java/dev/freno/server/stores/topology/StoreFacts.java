@@ -11,7 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input of this package: the probe results of a store's servers, and what the operator has configured.
+ * The input from which a store's replication topology is computed: the probe results of its servers, and what the
+ * operator has configured.
  *
  * @param servers every server that is probed: the listed ones, and their replication sources
  * @param hosts the hosts that host discovery returned, including those in {@code IgnoreHosts}
@@ -52,7 +53,8 @@ public record StoreFacts(
     }
 
     /**
-     * Returns whether a replication channel leads to the server. Replicas may use another address for it than freno.
+     * Returns whether a replication channel leads to the server, even if the replica uses a different address for the
+     * server than freno does.
      */
     boolean leadsTo(Source channel, ServerFacts server) {
         if (channel.address().equals(server.address())) {

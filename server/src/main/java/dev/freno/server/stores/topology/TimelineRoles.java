@@ -24,7 +24,7 @@ final class TimelineRoles {
     private TimelineRoles() {}
 
     /**
-     * Returns the roles; null if no server reports that it is a primary.
+     * Computes the replication roles of a store's PostgreSQL servers; null if no server reports that it is a primary.
      *
      * @param states the replication status of each server
      * @param listed the servers that the store lists
@@ -98,7 +98,10 @@ final class TimelineRoles {
                 Map.of());
     }
 
-    /** Returns the primaries, without those that are neither listed nor the source of any standby. */
+    /**
+     * Returns the timeline of each PostgreSQL primary that the store lists or that a standby replicates from. If no
+     * standby reports a source, all primaries are returned.
+     */
     private static Map<InstanceKey, Term> findPrimaries(Map<InstanceKey, ServerState> states, Set<InstanceKey> listed) {
         Set<InstanceKey> named = sourceAddresses(states);
         Map<InstanceKey, Term> timelineOfPrimary = new HashMap<>();
@@ -121,7 +124,8 @@ final class TimelineRoles {
         long latest = candidates.values().stream().mapToLong(Term::number).max().orElse(Long.MIN_VALUE);
         candidates.values().removeIf(term -> term.number() < latest);
         if (!Collections.disjoint(candidates.keySet(), listed)) {
-            // An unlisted address is an alias that the standbys use, or a former address of the same primary.
+            // If the store lists a primary on the latest timeline, drop the unlisted ones: an unlisted address is an
+            // alias that the standbys use, or a former address of the same primary.
             candidates.keySet().retainAll(listed);
         }
         return candidates.keySet();

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replication topology of a store: the roles of its servers, the failovers behind them, and the servers whose
- * primary is unclear. A topology is never corrected. When the facts change, {@link #next} computes a new one.
+ * The replication topology of a store: the roles of its servers, the failovers that led to these roles, and the servers
+ * whose primary is ambiguous. When probe results change, {@link #next} computes a new topology.
  *
  * <p>Immutable.
  */
@@ -25,15 +25,18 @@ public final class Topology {
 
     private final Roles roles;
 
-    /** The facts of each server from which this topology was computed. */
+    /** The probe results of each server from which this topology was computed, kept to detect changes. */
     private final Map<InstanceKey, TopologyInputs> inputs;
 
-    /** The replication status of each server that has a role, without abandoned channels. */
+    /**
+     * The replication status of each server in the topology. Channels that are left over on a promoted server are
+     * removed.
+     */
     private final Map<InstanceKey, ServerState> states;
 
     private final Map<InstanceKey, Claim> claims;
 
-    /** The servers that lack transactions of a later primary. */
+    /** The former primaries and stopped replicas that lack the transactions of a promoted server. */
     private final Set<InstanceKey> replaced;
 
     /** The relays that accept writes, and on which freno has seen writes. */
@@ -48,7 +51,8 @@ public final class Topology {
     private final Promotion promotion;
 
     /**
-     * The facts of a server that the roles depend on, apart from its position, which changes all the time.
+     * The probe results of a server that affect the replication roles. The position is left out, because it changes all
+     * the time.
      *
      * @param state the server's id and replication channels; null if it has not reported them
      */
@@ -136,12 +140,15 @@ public final class Topology {
                 .collect(Collectors.toUnmodifiableMap(ServerFacts::address, TopologyInputs::of));
     }
 
-    /** Computes the topology that follows from the present facts. */
+    /** Computes a new replication topology from the latest probe results. */
     public Topology next(StoreFacts store) {
         return new Topology(store, this);
     }
 
-    /** Returns a topology without servers, which remembers the timelines and the last promotion of this one. */
+    /**
+     * Returns the topology with which a store starts after a configuration reload: it has no servers yet, but keeps the
+     * PostgreSQL timelines and the last promotion.
+     */
     public Topology afterReload() {
         return new Topology(timelines, promotion);
     }
@@ -169,7 +176,7 @@ public final class Topology {
                                 && cluster.equals(clusterLedBy(other)));
     }
 
-    /** Returns the system identifier of a PostgreSQL primary; null for all other servers. */
+    /** Returns the system identifier of a server if it is a PostgreSQL primary; null for all other servers. */
     private static @Nullable String clusterLedBy(ServerFacts server) {
         ServerState state = server.state();
         ServerState.Term term = state == null ? null : state.term();
@@ -202,8 +209,9 @@ public final class Topology {
     }
 
     /**
-     * Returns the highest timeline of each cluster. A timeline outlives its primary until every listed server has been
-     * probed, because one of them may be that primary at a new address.
+     * Returns the highest timeline of each PostgreSQL cluster. The timeline of a primary that has left the store is
+     * remembered until every listed server has been probed, because one of those servers may be the same primary at a
+     * new address.
      */
     private static Map<String, Long> latestTimelines(
             StoreFacts store, Map<InstanceKey, ServerState> states, Map<String, Long> previous) {
@@ -218,7 +226,10 @@ public final class Topology {
         return Map.copyOf(latest);
     }
 
-    /** Returns the primaries whose channels are ignored. A server that a third server has replaced is none of them. */
+    /**
+     * Returns the servers that count as primaries although they still have replication channels. A server is left out
+     * if another promoted server, which is not its source, has replaced it or competes with it.
+     */
     private static Set<InstanceKey> withAbandonedChannels(StoreFacts store, Map<InstanceKey, Claim> claims) {
         return claims.entrySet().stream()
                 .filter(entry -> entry.getValue().hasAbandonedChannels())
@@ -229,7 +240,10 @@ public final class Topology {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns the servers that each claimant has replaced. An abandoned source has not replaced its former replica. */
+    /**
+     * Returns, for each promoted server, the servers that it has replaced. An old primary never counts as having
+     * replaced a promoted server that still has a leftover channel to it.
+     */
     private static Map<InstanceKey, Set<InstanceKey>> primariesReplacedBy(
             StoreFacts store, Map<InstanceKey, Claim> claims, Set<InstanceKey> promoted) {
         Map<InstanceKey, Set<InstanceKey>> replacedBy = new HashMap<>();
@@ -249,8 +263,9 @@ public final class Topology {
     }
 
     /**
-     * Returns the servers against which no lag is measured while another primary accepts writes. A replaced primary is
-     * one of them only while it answers, because only then does freno notice at once if it is written to again.
+     * Returns the servers that are not receiving writes, so that no lag is measured against them while another primary
+     * is writable: read-only servers, stopped cluster nodes, and replaced primaries. A replaced primary is included
+     * only while it is reachable, because only then would freno notice new writes on it.
      */
     private static Set<InstanceKey> serversThatDoNotWrite(StoreFacts store, Set<InstanceKey> replaced) {
         return store.servers().values().stream()
@@ -261,7 +276,11 @@ public final class Topology {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns the servers that have no role, but must be probed because their answers can change the roles. */
+    /**
+     * Returns the servers that freno must keep probing although they may be neither listed nor the source of a replica,
+     * because their state can change which server is the primary. An example is the old primary behind a promoted
+     * server's leftover channel.
+     */
     private static Set<InstanceKey> witnesses(
             StoreFacts store, Map<InstanceKey, Claim> claims, Set<InstanceKey> promoted) {
         boolean isPostgresPrimarySkipped = store.servers().values().stream()
@@ -269,7 +288,9 @@ public final class Topology {
                         clusterLedBy(server) != null && store.skipped().contains(server.address()));
         Set<InstanceKey> witnesses = new HashSet<>();
         store.servers().forEach((address, server) -> {
-            // Beside a skipped standby that was promoted, the other standbys lead to the true primary.
+            // Keep probing the old sources of a promoted server. Also, if an operator has skipped a PostgreSQL primary,
+            // such as a standby that was promoted by mistake, probe the sources of the standbys to find the true
+            // primary.
             if (promoted.contains(address)
                     || (isPostgresPrimarySkipped && store.listed().contains(address))) {
                 server.sources().forEach(source -> witnesses.add(source.address()));
@@ -307,7 +328,8 @@ public final class Topology {
     }
 
     /**
-     * Returns the servers that may be primaries. An ordinary replica is not among them, and so costs no extra probe.
+     * Returns the servers whose binary log position and {@code read_only} must be probed, because they may be
+     * primaries. Ordinary replicas are left out, which saves a query on each of them.
      */
     private Set<InstanceKey> findPositionProbed(
             StoreFacts store, Set<InstanceKey> sources, Set<InstanceKey> witnesses) {
@@ -340,7 +362,10 @@ public final class Topology {
         return roles;
     }
 
-    /** Returns whether this topology still holds after a probe of one server. It is cheap for an ordinary replica. */
+    /**
+     * Returns whether this topology is still valid after a new probe of one server. The test is cheap for an ordinary
+     * replica.
+     */
     public boolean isCurrentFor(ServerFacts probed, StoreFacts store) {
         return TopologyInputs.of(probed).equals(inputs.getOrDefault(probed.address(), TopologyInputs.NONE))
                 && new FailoverDetector(store).isUnchangedAfterProbe(claims, probed);
@@ -351,7 +376,10 @@ public final class Topology {
         return positionProbed.contains(server);
     }
 
-    /** Returns whether a server receives nothing, and lacks the transactions of a later primary. */
+    /**
+     * Returns whether a server, such as an old primary, has no running replication channel and lacks the transactions
+     * of a promoted server.
+     */
     public boolean isReplaced(InstanceKey server) {
         return replaced.contains(server);
     }
@@ -378,22 +406,22 @@ public final class Topology {
                 .toList();
     }
 
-    /** Returns why the primary of a server is unclear; null if it is clear. */
+    /** Returns the two servers that may each be the primary of the given server; null if its primary is unambiguous. */
     public @Nullable Conflict conflictOf(InstanceKey server) {
         return conflicts.get(server);
     }
 
-    /** Returns whether the same servers have the same conflicts in both topologies. */
+    /** Returns whether both topologies have the same servers with an ambiguous primary, for the same reasons. */
     public boolean hasSameConflictsAs(Topology other) {
         return conflicts.equals(other.conflicts);
     }
 
-    /** Names the present situation of the store. */
+    /** Determines the store's replication situation, such as a failover or a split brain, for operators. */
     public Diagnosis diagnose(StoreFacts store) {
         return new SituationFinder(store, this, promotion).find();
     }
 
-    /** Returns the primaries that a server is compared with. */
+    /** Returns the primaries against which a server's lag is measured. */
     public LagBaseline lagBaselineOf(InstanceKey server) {
         Set<String> writerIds = roles.primariesOf().getOrDefault(server, Set.of()).stream()
                 .map(primary -> writerId(primary, states.get(primary)))

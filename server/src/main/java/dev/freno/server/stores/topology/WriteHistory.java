@@ -36,7 +36,7 @@ public record WriteHistory(
     public static final WriteHistory UNKNOWN =
             new WriteHistory(null, null, LocalWrites.NONE, false, NEVER_LOST, Set.of(), ChannelHistory.NEVER);
 
-    /** Returns the history after a probe of the replication status or of the position. */
+    /** Returns this history of a server's transactions, updated with the position from a new probe. */
     public WriteHistory recordPosition(Position executed, String serverId, Circumstances probe, long atNanos) {
         boolean isOfReplicationStatus = probe.isReadOnly() == null;
         return new WriteHistory(
@@ -78,17 +78,26 @@ public record WriteHistory(
                 probedNanos);
     }
 
-    /** Returns the history for a new connection. The server may have been restored from a backup in the meantime. */
+    /**
+     * Returns this history for a new connection to the server. The position that the server had as a replica is
+     * dropped, because the server may have been restored from a backup in the meantime.
+     */
     public WriteHistory recordReconnect() {
         return new WriteHistory(position, null, localWrites, false, lostNanos, ancestorIds, probedNanos);
     }
 
-    /** Returns the history after a reload. Servers answer again one by one, so old positions must not meet new ones. */
+    /**
+     * Returns this history without the server's position, for use after a configuration reload. Servers are probed
+     * again one by one, and comparing an old position with a new one could look like a failover.
+     */
     public WriteHistory recordReload() {
         return new WriteHistory(null, replicated, localWrites, false, lostNanos, ancestorIds, probedNanos);
     }
 
-    /** Returns the history after {@code RESET BINARY LOGS AND GTIDS} or {@code RESET MASTER}. */
+    /**
+     * Returns this history without the server's own GTIDs, after {@code RESET BINARY LOGS AND GTIDS} or {@code RESET
+     * MASTER}.
+     */
     public WriteHistory recordLogReset() {
         return new WriteHistory(
                 position,

@@ -23,7 +23,7 @@
  *       is down and B's channel was removed after A's last write. So B is the primary, even before anybody writes.
  *   <li>A and B both have no source and accept writes. B wrote while A was down, and A has not written since, so
  *       {@link dev.freno.server.stores.topology.FailoverDetector} reports that B has replaced A. If A wrote again, the
- *       facts would allow two readings, and the result would be a {@link dev.freno.server.stores.topology.Conflict}.
+ *       primary would be ambiguous, and the result would be a {@link dev.freno.server.stores.topology.Conflict}.
  * </ol>
  *
  * <p>PostgreSQL needs none of this inference, because each promotion starts a new timeline: see
@@ -37,13 +37,13 @@
  *   <li>A write on a replica is an errant transaction until proven otherwise ({@code LocalWrites}).
  *   <li>A writable server with replicas is the primary if its replication sources are down or skipped, and are not
  *       known to have been writing ({@code AbandonedChannels}).
- *   <li>A failed probe changes nothing that was known.
- *   <li>Evidence ends with its reason, such as a position from before {@code RESET BINARY LOGS AND GTIDS}.
- *   <li>If the facts allow two readings, freno names both servers and lets the operator choose.
+ *   <li>A failed probe does not discard the results of earlier probes.
+ *   <li>Outdated evidence is discarded, such as a position from before {@code RESET BINARY LOGS AND GTIDS}.
+ *   <li>If either of two servers may be the primary, freno names both and lets the operator choose.
  * </ol>
  *
- * <p>{@link dev.freno.server.stores.topology.Situation} lists what freno supports. A rare history outside of that list
- * needs no new condition here, as long as freno refuses.
+ * <p>{@link dev.freno.server.stores.topology.Situation} lists what freno supports. A rare sequence of events outside of
+ * that list needs no special handling here, as long as freno refuses checks.
  */
 @NullMarked
 package dev.freno.server.stores.topology;

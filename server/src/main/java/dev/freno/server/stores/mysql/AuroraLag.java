@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class AuroraLag {
     /**
-     * The writer has a lag of 0. A just-demoted writer may still have the writer's row, so the query also tests
-     * {@code innodb_read_only}.
+     * Reads an Aurora instance's lag, which is 0 on the writer. A writer that was just demoted may still have the
+     * writer's row, so the query also tests {@code innodb_read_only}.
      */
     private static final String SQL = "select if(session_id = 'MASTER_SESSION_ID' and not @@innodb_read_only, 0,"
             + " replica_lag_in_milliseconds / 1000),"
@@ -35,7 +35,10 @@ final class AuroraLag {
     private long changedNanos;
     private boolean hasChanged;
 
-    /** Returns the lag in seconds, or a failure; null until the row's timestamp has been seen to change. */
+    /**
+     * Returns an Aurora instance's lag in seconds, or a failure. Returns null for a reader until freno has seen the
+     * timestamp in {@code replica_host_status} change.
+     */
     @Nullable Reading ask(MySqlConnection connection, long atNanos) throws SQLException {
         return read(connection.query(SQL), atNanos);
     }

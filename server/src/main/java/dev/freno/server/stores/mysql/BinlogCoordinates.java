@@ -21,7 +21,8 @@ record BinlogCoordinates(String server, String file, long offset) implements Pos
     }
 
     /**
-     * Coordinates are comparable only if they have the same server and base name, and both file names end in a number.
+     * Binlog coordinates are comparable only if they belong to the same server, and both file names have the same base
+     * name and end in a number.
      */
     @Override
     public boolean isComparableWith(Position other) {

@@ -17,7 +17,10 @@ final class FilteredGtidDomains {
     /** A relay's domain filters are ignored if its last probe is older than this, because they may have changed. */
     private static final long OLD_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Limits the remembered servers, which would grow forever where hosts keep getting new addresses. */
+    /**
+     * The most servers that are remembered. Without a limit, the map would grow forever if hosts keep getting new
+     * addresses.
+     */
     private static final int MAX_REMEMBERED = 10_000;
 
     /** The replicas by {@code server_id} and then by address, because several servers can have the same id. */
@@ -31,9 +34,9 @@ final class FilteredGtidDomains {
     record Channel(Source source, GtidDomains filtered) {}
 
     /**
-     * The last probe result of a replica that may be a relay for others.
+     * The last probe result of a MariaDB replica that may be a relay for other replicas.
      *
-     * @param logged the position of its binary log, which is what its own replicas receive
+     * @param logged the position of the relay's binary log, which is what the relay's own replicas receive
      */
     private record Server(GtidDomains unsent, MariaDbPosition logged, long atNanos) {}
 
@@ -72,7 +75,8 @@ final class FilteredGtidDomains {
         if (atItsAddress != null) {
             return domainsFilteredBy(atItsAddress, applied, nowNanos);
         }
-        // freno probes the source at another address. If several servers share its server_id, use the intersection.
+        // freno probes the relay at a different address than the replica uses, so find the relay by its server_id. If
+        // several servers have that id, count only the domains that all of them filter out.
         return namesakes.values().stream()
                 .map(server -> domainsFilteredBy(server, applied, nowNanos))
                 .reduce(GtidDomains::and)

@@ -36,7 +36,7 @@ final class GaleraNode {
             if (connection.isClosed()) {
                 throw refused;
             }
-            // The server has no such variable, so it is not a Galera node.
+            // The server has no wsrep_sync_wait variable, so it is not a Galera node.
         }
     }
 
@@ -64,7 +64,7 @@ final class GaleraNode {
                     hasAddresses &= !address.equals("AUTO");
                 }
             } catch (IllegalArgumentException noAddress) {
-                hasAddresses = false; // for example, an address with port 0
+                hasAddresses = false; // the node reports an invalid address, for example with port 0
             }
         }
         if (!hasAddresses) {
@@ -72,7 +72,8 @@ final class GaleraNode {
             return new ServerState(id, List.of(), applied, false, note)
                     .in(new View(size, arbitrators, cluster, status.getOrDefault("wsrep_gcomm_uuid", "")));
         }
-        // In a cluster of one node, the only listed address is the node's own, perhaps under another name.
+        // In a Galera cluster of one node, wsrep_incoming_addresses has only the node's own address, perhaps under
+        // another name, so the node has no sources.
         View view = new View(size, arbitrators, "", "");
         return new ServerState(id, view.nodes() == 1 ? List.of() : others, applied, false, note).in(view);
     }

@@ -27,8 +27,8 @@ record GaleraPosition(String cluster, long last) implements Position {
     }
 
     /**
-     * Always false: Galera nodes share one history, so a node that catches up receives only what the others already
-     * have.
+     * Always returns false: Galera nodes share one history of write sets, so a node that is catching up receives only
+     * write sets that the other nodes already have.
      */
     @Override
     public boolean needs(Position from, Position to) {

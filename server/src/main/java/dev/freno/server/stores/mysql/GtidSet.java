@@ -193,7 +193,10 @@ public record GtidSet(
         return other instanceof GtidSet set && intervals != null && !covers(set.ranges.get(server), intervals);
     }
 
-    /** Server UUIDs are unique, so any transaction from one of the origins proves a shared history. */
+    /**
+     * Returns whether this GTID set shares a history with the other one. Server UUIDs are unique, so one transaction
+     * from any of the other server's upstream servers is proof enough.
+     */
     @Override
     public boolean continues(Position other, Set<String> origins) {
         return other instanceof GtidSet set
@@ -226,7 +229,8 @@ public record GtidSet(
     }
 
     /**
-     * Returns whether GTIDs can be compared. A replica by file and position may never get GTIDs from before it started.
+     * Returns whether this GTID set can be compared with another one. A replica that replicates by binlog file and
+     * position may never get the GTIDs from before it was set up.
      */
     private boolean hasComparableGtids(GtidSet other) {
         return !isByFile

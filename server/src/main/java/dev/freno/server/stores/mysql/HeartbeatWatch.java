@@ -34,27 +34,37 @@ final class HeartbeatWatch {
     private static final int MAX_ROWS = 16;
 
     /**
-     * The age of a heartbeat in local time. It uses the time zone rules, so the start of daylight saving time adds no
-     * lag.
+     * The SQL expression for the age of a heartbeat that is stored in local time. It applies the time zone rules, so
+     * the start of daylight saving time adds no lag.
      */
     private static final String LOCAL = "unix_timestamp(now(6)) - nullif(unix_timestamp(ts), 0)";
 
-    /** The age of a heartbeat in UTC. It avoids the session's time zone, in which some hours do not exist. */
+    /**
+     * The SQL expression for the age of a heartbeat that is stored in UTC. It avoids the session's time zone, which
+     * skips an hour when daylight saving time starts.
+     */
     private static final String UTC = "timestampdiff(microsecond, ts, utc_timestamp(6)) * 0.000001";
 
-    /** A heartbeat row this old that was never seen to change is ignored if another writer has a newer row. */
+    /**
+     * A heartbeat row that is this old, and that freno has never seen change, is ignored if another server has written
+     * a newer row.
+     */
     private static final double GONE_SECONDS = 600;
 
-    /** For how long, at least, a writer's clock offset is applied after it was last observed. */
+    /**
+     * If the clock of a server that writes heartbeats was seen to be ahead, that offset is added to the lag for at
+     * least this long.
+     */
     private static final long AHEAD_NANOS = Duration.ofMinutes(5).toNanos();
 
     /**
-     * A heartbeat further in the future is an error, not clock skew: the time zone is wrong, or daylight saving time
-     * ended.
+     * The largest clock skew that is accepted. A heartbeat further in the future is an error: the time zone is wrong,
+     * or daylight saving time has ended.
      */
     private static final double MOST_AHEAD_SECONDS = 60;
 
-    // The limits above which a note reports clock skew, the cause of a lag, and a heartbeat that has stopped.
+    // The limits above which a reading gets an explanatory note: for a heartbeat writer's clock skew, for the lag, and
+    // for the time since the heartbeat last changed.
     private static final double AHEAD_SECONDS = 0.1;
     private static final double BEHIND_SECONDS = 1;
     private static final double SILENT_SECONDS = 10;
@@ -134,7 +144,7 @@ final class HeartbeatWatch {
 
         newest = present.getFirst().time;
 
-        // On a server without a source, all rows are its own or left over from earlier, so the newest one counts.
+        // On a primary, every heartbeat row is its own or was left by an earlier primary, so the newest row counts.
         ReplicationStatus replication = present.stream().anyMatch(writer -> writer.isOwn) ? status.ask() : null;
         boolean isPrimary = replication != null && replication.isEmpty();
         replica = replication == null || !replication.receives()
@@ -149,7 +159,8 @@ final class HeartbeatWatch {
             counted.retainAll(List.of(present.getFirst()));
         } else {
             counted.removeIf(writer -> writer.isOwn && replication != null);
-            // A relay's heartbeat continues while the primary's is delayed, so a relay never counts as the successor.
+            // Ignore the heartbeats of writers that a new primary has succeeded. A relay never counts as a successor,
+            // because the relay's own heartbeat continues while the primary's is delayed.
             List<Writer> leaders = counted.stream()
                     .filter(writer -> all.stream().noneMatch(other -> other.replica.equals(writer.id)))
                     .toList();
@@ -208,18 +219,24 @@ final class HeartbeatWatch {
         return List.of(Note.of(silent + (isNewest ? ", and no host has a newer one: does its writer run?" : "")));
     }
 
-    /** The observed history of one writer's heartbeat row. */
+    /** What freno has observed about the heartbeat row of one writing server. */
     private static final class Writer {
         final String id;
         boolean isOwn;
         double age;
         long changedNanos;
         private String time = "";
-        /** The probe number in which the writer started to write; -1 if it was already there in the first probe. */
+        /**
+         * The number of the probe in which this server's heartbeat started; -1 if its row already existed in the first
+         * probe.
+         */
         private long beganRound;
 
         private long changedRound;
-        /** The largest observed lead of the writer's clock in the present period, in seconds. */
+        /**
+         * The most seconds by which the heartbeat writer's clock was seen to be ahead in the current five-minute
+         * period.
+         */
         private double ahead;
 
         private double aheadBefore;
@@ -264,8 +281,9 @@ final class HeartbeatWatch {
         }
 
         /**
-         * Returns whether another writer has succeeded this one: it started after this one stopped, or it is active
-         * while this one's row is very old and has never changed.
+         * Returns whether another heartbeat writer has taken this one's place, as in a failover. That is so if the
+         * other writer started after this one stopped, or has a recent row while this one's row is very old and was
+         * never seen to change.
          */
         boolean isSucceededBy(Writer other) {
             return (other.beganRound >= changedRound && other.changedRound > changedRound)

@@ -67,7 +67,7 @@ public record MariaDbPosition(
         return new MariaDbPosition(Map.copyOf(last), Map.copyOf(numbers), isByFile, GtidDomains.NONE, "", false, null);
     }
 
-    /** Returns a copy of this position for a server that never receives the given domains. */
+    /** Returns a copy of this position for a MariaDB replica that never receives the given GTID domains. */
     MariaDbPosition lacking(GtidDomains domains) {
         return new MariaDbPosition(last, numbers, isByFile, domains, writer, isFiltered, binlog);
     }
@@ -78,9 +78,10 @@ public record MariaDbPosition(
     }
 
     /**
-     * Returns the same position of a relay that filters tables.
+     * Returns a copy of this position for a relay that filters tables, together with the position of the relay's binary
+     * log.
      *
-     * @param binlogState its {@code gtid_binlog_state}, in which the last transaction of each domain comes last
+     * @param binlogState the relay's {@code gtid_binlog_state}, in which the last transaction of each domain comes last
      */
     public MariaDbPosition relaying(String binlogState) {
         String lastFirst = String.join(",", List.of(binlogState.split(",", -1)).reversed());
@@ -110,7 +111,10 @@ public record MariaDbPosition(
         return new MariaDbPosition(last, numbers, isByFile, unsent, server, isFiltered, binlog);
     }
 
-    /** A server that has the last transaction of a domain also has all earlier transactions of that domain. */
+    /**
+     * Returns whether this position contains the other one. In MariaDB, a server that has the last transaction of a
+     * domain also has all earlier transactions of that domain.
+     */
     @Override
     public boolean covers(Position other) {
         if (!(other instanceof MariaDbPosition position)) {
@@ -125,7 +129,8 @@ public record MariaDbPosition(
         other.last.forEach((domain, server) -> {
             String writer = domain + "-" + other.writer;
             boolean lacksLast = numbers.getOrDefault(server, -1L) < other.numbers.getOrDefault(server, Long.MAX_VALUE);
-            // A replica without log_slave_updates may not have the writer's sequence number at all.
+            // Also compare the primary's own sequence number, but only if the replica reports one. Without
+            // log_slave_updates, the replica may not.
             boolean lacksWritten = (!isFiltered || writer.equals(last.get(domain)))
                     && numbers.getOrDefault(writer, Long.MAX_VALUE) < other.numbers.getOrDefault(writer, -1L);
             if ((lacksLast || lacksWritten) && !unsent.contains(domain)) {
@@ -173,7 +178,8 @@ public record MariaDbPosition(
     }
 
     /**
-     * Compares only the last transaction of each domain, because a server may forget older GTIDs and deleted domains.
+     * Returns whether this position has a later transaction of the given server than the other position. Only the last
+     * transaction of each domain is compared, because MariaDB may forget older GTIDs and deleted domains.
      */
     @Override
     public boolean isAheadOf(Position other, String server) {
@@ -185,8 +191,8 @@ public record MariaDbPosition(
     }
 
     /**
-     * Unrelated servers often have the same {@code server_id}, so only containing the whole position proves a shared
-     * history.
+     * Returns whether this position shares a history with the other one. Unrelated MariaDB servers often have the same
+     * {@code server_id}, so this position must contain all of the other one.
      */
     @Override
     public boolean continues(Position other, Set<String> origins) {

@@ -16,7 +16,10 @@ public sealed interface MetricQuery {
     /** Returns the configuration text from which {@link #parse} creates this query. */
     String text();
 
-    /** Returns the kind of value that the query yields. For a custom statement, that is a guess. */
+    /**
+     * Returns whether the query yields an age, other seconds, or a plain number. For a custom SQL statement, that is a
+     * guess.
+     */
     Measure measure();
 
     /** Returns whether this is a built-in query that measures load rather than replication lag. */
@@ -35,7 +38,8 @@ public sealed interface MetricQuery {
         /** The lag that the replica reports in {@code Seconds_Behind_Source}. */
         REPLICATION_LAG("replication-lag"),
         /**
-         * {@code Seconds_Behind_Source} as the default query, if the threshold is too low to be proven from positions.
+         * {@code Seconds_Behind_Source}, which becomes the default query if the threshold is too low (below 0.02 s) for
+         * a lag that is computed from positions.
          */
         COARSE_LAG("replication-lag"),
         /** The lag with microsecond precision, from the replication tables of MySQL's performance schema. */
@@ -124,7 +128,9 @@ public sealed interface MetricQuery {
         private static final Pattern COMPARES_TIMES =
                 Pattern.compile("timestamp|timediff|time_to_sec|seconds", Pattern.CASE_INSENSITIVE);
 
-        /** Creates a custom query whose result is not declared to be an age. */
+        /**
+         * Creates a custom {@code SELECT} metric without {@code MetricIsAge}, so its value may jump between two probes.
+         */
         public Select(String text) {
             this(text, false);
         }

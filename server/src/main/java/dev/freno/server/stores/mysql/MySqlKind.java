@@ -16,9 +16,9 @@ public final class MySqlKind implements StoreKind {
     private static final int DEFAULT_PORT = 3306;
 
     /**
-     * The lowest threshold, in seconds, for which lag is computed from positions. A probe result alone may be 0.01 s
-     * old, so a lower threshold would refuse forever. Just above it, a healthy store is refused now and then, but never
-     * allowed wrongly.
+     * The lowest threshold, in seconds, for which lag is computed from positions. Even the newest probe result may be
+     * 0.01 s old, so with a lower threshold every check would be refused. Just above this limit, a healthy store is
+     * refused now and then, but never allowed wrongly.
      */
     static final double LEAST_PROVEN = 0.02;
 

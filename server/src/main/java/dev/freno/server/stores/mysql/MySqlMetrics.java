@@ -52,8 +52,8 @@ final class MySqlMetrics {
     }
 
     /**
-     * Reads a metric. Returns null if there is no reading yet: Aurora's lag needs two samples, and the lag behind a new
-     * source counts only after the store has seen that source.
+     * Reads a metric from the server. Returns null if there is no reading yet: Aurora's lag needs two samples, and the
+     * lag behind a new replication source counts only once that source is in the store's topology.
      */
     @Nullable Reading read(MetricQuery query, long at) throws SQLException {
         return switch (query) {

@@ -124,7 +124,10 @@ final class MySqlServer extends SqlSession {
         return true;
     }
 
-    /** Also resets the reconnect delay, because an operator may have granted the missing privileges. */
+    /**
+     * Allows rejected queries again, and resets the delay before a connection without privileges is replaced, because
+     * an operator may have granted the missing privileges.
+     */
     @Override
     public void tryAgain() {
         super.tryAgain();

@@ -44,7 +44,10 @@ public record MySqlSettings(
     /** The size limit of a query result, which is enough for the status of at least 170 replication channels. */
     static final int MAX_ANSWER_BYTES = 512 << 10;
 
-    /** Limits the remembered servers, which would grow forever where hosts keep getting new addresses. */
+    /**
+     * The most servers that are remembered. Without a limit, the maps would grow forever if hosts keep getting new
+     * addresses.
+     */
     private static final int MAX_REMEMBERED = 10_000;
 
     private static final String SCHEMA = "information_schema";

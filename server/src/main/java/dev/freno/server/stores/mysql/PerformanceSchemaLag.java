@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PerformanceSchemaLag {
     /**
-     * Ages are in microseconds. They are NULL without a transaction, or if the source is older than 8.0.1 and sends no
-     * commit time.
+     * Reads the state of each replication channel, and the ages of its transactions in microseconds. An age is NULL if
+     * there is no such transaction, or if the source is older than MySQL 8.0.1 and sends no commit time.
      */
     private static final String SQL = """
             select /*+ set_var(time_zone = '+00:00') */ r.channel_name channel,
@@ -72,7 +72,10 @@ final class PerformanceSchemaLag {
         this.channel = channel;
     }
 
-    /** Reads the lag, and returns a failure if the server lacks the tables, whatever version it reports. */
+    /**
+     * Reads a replica's lag from the performance schema. Returns a failure if the server lacks the replication tables,
+     * whatever version it reports.
+     */
     static Reading ask(MySqlConnection connection, long atNanos) throws SQLException {
         try {
             return lag(connection.query(SQL), atNanos);

@@ -25,7 +25,7 @@ final class PermanentGtidGaps {
     /** A server's recorded state is ignored if its last probe is older than this. */
     private static final long OLD_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Limits the remembered servers, which would grow forever as servers are replaced. */
+    /** The most servers that are remembered. Without a limit, the map would grow forever as servers are replaced. */
     private static final int MAX_REMEMBERED = 10_000;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -49,7 +49,7 @@ final class PermanentGtidGaps {
     record LogEnd(GtidSet executed, BinlogCoordinates log) {}
 
     /**
-     * The progress of a channel that replicates by file and position.
+     * The progress of a replication channel that uses binlog file and position instead of GTID auto-positioning.
      *
      * @param next the sample of the source's log end that the channel must reach next; null if there is no sample yet
      * @param passed the source's GTID set at the last sample that the channel has reached
@@ -57,7 +57,8 @@ final class PermanentGtidGaps {
     private record Progress(
             BinlogCoordinates applied, @Nullable LogEnd next, GtidSet passed) {
         static Progress after(@Nullable Progress before, BinlogCoordinates applied, @Nullable LogEnd latest) {
-            // Start over if the replica was repositioned to an earlier offset, because it may now get what it lacked.
+            // Start over if the replica was repositioned to an earlier binlog offset, because it may now receive the
+            // transactions that it lacked.
             Progress previous = before != null && applied.covers(before.applied)
                     ? before
                     : new Progress(applied, latest, GtidSet.NONE);
@@ -72,17 +73,23 @@ final class PermanentGtidGaps {
     }
 
     private static final class Server {
-        /** When a replica last needed this server's binlog coordinates. */
+        /**
+         * When this server's binlog coordinates were last needed to find the permanent GTID gaps of one of its
+         * replicas.
+         */
         long neededNanos = NEVER;
 
-        /** When a probe last updated this server's log end or permanent gaps. */
+        /** When a probe last updated the end of this server's binary log, or its permanent GTID gaps. */
         long toldNanos = NEVER;
 
         @Nullable LogEnd end;
 
         boolean followsNobody;
         GtidSet lacking = GtidSet.NONE;
-        /** The progress of each channel by file and position, keyed by channel name and source. */
+        /**
+         * The progress of each replication channel that uses binlog file and position, keyed by channel name and
+         * source.
+         */
         Map<String, Progress> channels = Map.of();
     }
 
@@ -140,7 +147,8 @@ final class PermanentGtidGaps {
     }
 
     /**
-     * Returns whether a server's binlog coordinates must be probed, because a replica has gaps or replicates by file.
+     * Returns whether a source's binlog coordinates must be probed, because one of its replicas has GTID gaps or
+     * replicates by binlog file and position.
      */
     synchronized boolean needsBinlogCoordinates(String server, long nowNanos) {
         Server previous = servers.get(server);

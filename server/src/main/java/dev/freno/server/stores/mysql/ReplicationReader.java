@@ -78,8 +78,8 @@ final class ReplicationReader {
     }
 
     /**
-     * Returns the server's cluster kind. A running server can join a group, so a server in no cluster is probed again
-     * each second.
+     * Returns whether the server uses Galera, Group Replication or Aurora. A running server can join a replication
+     * group, so a server that uses none of them is queried again each second.
      */
     ClusterKind cluster() throws SQLException {
         long now = moments.now().nanos();
@@ -114,7 +114,10 @@ final class ReplicationReader {
         return latest;
     }
 
-    /** Returns whether the last replication state had these sources. If not, the next probe reads the full status. */
+    /**
+     * Returns whether the last replication status that freno read had these replication sources. If not, the next probe
+     * reads the full status.
+     */
     boolean hasReported(List<ServerState.Source> sources) {
         if (state == null || followed.equals(addresses(sources))) {
             return true;
@@ -134,7 +137,8 @@ final class ReplicationReader {
         try {
             status = dialect.status();
         } catch (SQLException refused) {
-            // If the primary is configured, the GTID position is enough, and reading it needs no privilege.
+            // freno's account may not run SHOW REPLICA STATUS. If Primary is configured, the GTID position is enough,
+            // and reading that needs no privilege.
             Position applied = isPrimaryConfigured && MySqlFailure.of(refused).kind() == FailureKind.AUTH
                     ? readGtidPosition()
                     : null;
@@ -146,7 +150,7 @@ final class ReplicationReader {
         followed = addresses(status.sources());
         if (!status.isEmpty()) {
             ServerState replica = dialect.isMariaDb() ? mariaDbReplica(id, status) : mySqlReplica(id, status);
-            // Detected only once, because a running server cannot become a Galera node.
+            // Use the cached cluster kind if there is one, because a running server cannot become a Galera node.
             if ((cluster == null ? cluster() : cluster) != ClusterKind.GALERA) {
                 return replica;
             }
@@ -187,11 +191,13 @@ final class ReplicationReader {
         boolean isByFile = status.text("Using_Gtid").equalsIgnoreCase("No");
         boolean choosesDomains = status.filtersDomainsPerChannel();
         if (choosesDomains && !status.isRunning()) {
-            // gtid_slave_pos is unreliable here: a running channel that filters a domain records its GTIDs as applied.
+            // While a channel is stopped, gtid_slave_pos is unreliable on this replica: a running channel that filters
+            // out a domain still records that domain's GTIDs as applied.
             return new ServerState(
                     id, status.sources(), null, false, status.note(), FailureKind.REPLICATION_BROKEN, null, null, null);
         }
-        // Query the variables, because the status column Gtid_Slave_Pos includes the replica's own writes.
+        // Read gtid_slave_pos from the server variable, because the column Gtid_Slave_Pos of the replication status
+        // also includes the replica's own writes.
         String sql = choosesDomains ? MARIADB_LOGGED : MARIADB_APPLIED;
         String text = connection.query(sql).firstText(0);
         if (text.isEmpty()) {
@@ -234,8 +240,9 @@ final class ReplicationReader {
             positionAlone = () -> positions.parse(connection.query(EXECUTED).firstText(0), isByFile, GtidSet::ofMySql);
             return new ServerState(id, status.sources(), executed, false, status.note());
         }
-        // Read the full status in every probe here. It has the binlog coordinates, and shows at once if an operator
-        // repositions the replica to fill the gap.
+        // This replica has permanent GTID gaps or replicates by file and position, so read the full replication status
+        // in every probe. Only that status has the binlog coordinates, and shows at once if an operator repositions the
+        // replica to fill a gap.
         GtidSet unfilled = lacking.intersect(executed.gaps());
         Note note = unfilled.isEmpty() ? null : Note.of("it lacks " + unfilled.shown() + " for good");
         return new ServerState(id, status.sources(), executed.union(lacking), false, Note.all(status.note(), note));
@@ -247,7 +254,8 @@ final class ReplicationReader {
         if (dialect.isMariaDb() || !gaps.needsBinlogCoordinates(id, now)) {
             return;
         }
-        // Read the GTID set first, so that all of its transactions lie before the coordinates.
+        // Read gtid_executed before the binlog coordinates, so that all transactions of the GTID set lie before the
+        // coordinates.
         GtidSet executed = GtidSet.ofMySql(connection.query(EXECUTED).firstText(0), false);
         BinlogCoordinates log = logEnd();
         if (log != null) {

@@ -74,7 +74,8 @@ record ReplicationStatus(Table table, @Nullable String host) {
      */
     static List<String> statements(ServerVersion version, boolean mariaDb) {
         if (mariaDb) {
-            // The version may be a MySQL version if the handshake came from a proxy.
+            // A proxy in front of MariaDB may report a MySQL version in the handshake, so trust the version number only
+            // if it is MariaDB's.
             return version.mariaDb() && !version.isAtLeast(10, 5, 1)
                     ? List.of(ALL_SLAVES, SLAVE)
                     : List.of(ALL_REPLICAS, ALL_SLAVES, SLAVE);
@@ -127,8 +128,8 @@ record ReplicationStatus(Table table, @Nullable String host) {
     List<Source> sources() {
         List<Source> sources = new ArrayList<>();
         channels().forEach(channel -> {
-            // Tools detach a replica by prefixing the host name with slashes. The replica still lags behind that
-            // source.
+            // Failover tools detach a replica by prefixing the source's host name with slashes. Remove the slashes,
+            // because the replica still lags behind that source.
             String named = channel.text("Source_Host", "Master_Host").replaceFirst("^/+", "");
             String address = host != null && GroupSettings.isLoopback(named) ? host : named;
             String port = channel.text("Source_Port", "Master_Port");
@@ -142,7 +143,7 @@ record ReplicationStatus(Table table, @Nullable String host) {
                         channel.isUsed(),
                         channel.receiver().equalsIgnoreCase("Yes")));
             } catch (IllegalArgumentException noHost) {
-                // The channel has no valid source address, like the internal channels of Group Replication.
+                // Skip a channel that has no valid source address, such as the internal channels of Group Replication.
             }
         });
         return sources;
@@ -296,8 +297,8 @@ record ReplicationStatus(Table table, @Nullable String host) {
         }
 
         /**
-         * Returns whether the channel has connected or is connecting. Until then, the source id may be that of a
-         * previous source.
+         * Returns whether the replication channel has connected to its source or is connecting. Until then, the source
+         * id in the status may be that of a previous source.
          */
         private boolean hasAnswered() {
             return !receiver().equalsIgnoreCase("No")

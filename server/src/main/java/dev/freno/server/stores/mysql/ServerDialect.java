@@ -18,15 +18,18 @@ import org.jspecify.annotations.Nullable;
  * handshake is only a first guess, because proxies and managed services report their own. One instance per connection.
  */
 final class ServerDialect {
-    /** The identity query for MariaDB. It fails on MySQL and vice versa, which distinguishes the dialects. */
+    /**
+     * Reads the identity of a MariaDB server. This query fails on MySQL, and the MySQL query fails on MariaDB, which is
+     * how freno detects the dialect.
+     */
     private static final String MARIADB_ID = "select @@server_id, concat(@@hostname, ':', @@port), @@gtid_domain_id";
 
     private static final String MYSQL_ID = "select @@server_uuid, concat(@@hostname, ':', @@port)";
 
     private final MySqlConnection connection;
     /**
-     * The server's host name if it runs on another machine than freno, otherwise null. It replaces loopback addresses
-     * of sources.
+     * The server's host name if it runs on another machine than freno; otherwise null. If the server's replication
+     * source is a loopback address such as 127.0.0.1, freno uses this name instead.
      */
     private final @Nullable String host;
 
@@ -62,8 +65,8 @@ final class ServerDialect {
     }
 
     /**
-     * Runs a query, and retries it in the other dialect if the server does not recognise it. A dialect that works is
-     * kept.
+     * Runs a query, and retries it with MariaDB's statements instead of MySQL's, or the reverse, if the server does not
+     * recognise it. The dialect that works is kept for later queries.
      */
     <T> T ask(Query<T> query) throws SQLException {
         try {
@@ -91,9 +94,7 @@ final class ServerDialect {
         statusForm = 0;
     }
 
-    /**
-     * The {@code server_id} of MariaDB, or the {@code server_uuid} of MySQL; empty until {@link #readId} has read it.
-     */
+    /** Returns MariaDB's {@code server_id} or MySQL's {@code server_uuid}; empty until {@link #readId} has read it. */
     String id() {
         return id;
     }
@@ -147,7 +148,7 @@ final class ServerDialect {
         }
     }
 
-    /** The end of the binary log of a MySQL server; null if it has no log. */
+    /** Reads the current binlog file and offset of a MySQL server; null if the server has no binary log. */
     @Nullable BinlogCoordinates logEnd() throws SQLException {
         Table log;
         try {

@@ -70,7 +70,8 @@ final class WritingAccounts {
             return new NotCounted("the primary has more than " + WrittenByAccount.MAX_ACCOUNTS + " accounts");
         }
         if (countsBytes && result.rowCount() == 0) {
-            // With the PROCESS privilege, at least freno's own account would be listed.
+            // An empty user_statistics table means that freno lacks the PROCESS privilege, because otherwise at least
+            // freno's own account would be listed.
             return new NotCounted(HIDDEN);
         }
         Map<String, Long> written = new HashMap<>();

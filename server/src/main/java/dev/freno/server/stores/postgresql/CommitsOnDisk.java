@@ -13,7 +13,10 @@ import java.util.Deque;
  * transaction has ended since the last flush. Not thread-safe.
  */
 final class CommitsOnDisk {
-    /** The most samples that are remembered. Dropping further samples only makes the result more conservative. */
+    /**
+     * The most samples of unflushed WAL positions that are remembered. Dropping further samples can only make the
+     * measured lag higher.
+     */
     static final int MAX_QUESTIONS = 1_000;
 
     private static final int DELAYS = 3;
@@ -33,11 +36,11 @@ final class CommitsOnDisk {
     private record WalSample(long askedNanos, long logEnd) {}
 
     /**
-     * Records a sample of the primary's WAL positions.
+     * Records a sample of the primary's WAL positions, and computes up to when its commits are flushed.
      *
      * @param ended the text of {@code pg_current_snapshot()}, which changes when a transaction ends
      * @param written the WAL flush position
-     * @param logEnd the WAL insert position, read after {@code written}
+     * @param logEnd the WAL insert position, read after the flush position
      * @param delayNanos the primary's {@code wal_writer_delay}
      * @param askedNanos an instant before the probe was sent
      * @return the instant before which all commits are flushed
@@ -49,8 +52,8 @@ final class CommitsOnDisk {
             completeNanos = askedNanos - longest;
         }
         // A synchronous commit flushes all WAL, while background flushes end at a page boundary. So a new flush
-        // position inside a page implies that earlier commits are flushed. That can be briefly wrong, so it is not
-        // assumed with a long wal_writer_delay.
+        // position inside a page implies that earlier commits are flushed. That conclusion can be wrong for a moment,
+        // so it is not drawn if wal_writer_delay is long.
         boolean hasWaited = written > onDisk && written % PAGE != 0 && longest < SHORT_NANOS;
         onDisk = written;
         if (!ended.equals(transactions)) {

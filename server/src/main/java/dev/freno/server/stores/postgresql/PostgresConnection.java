@@ -61,7 +61,8 @@ final class PostgresConnection extends SqlConnection {
 
     private Table askOnce(String sql, int maxRows) throws SQLException {
         if (sql.indexOf('?') >= 0) {
-            // The question mark is an SQL operator, which a PreparedStatement would mistake for a parameter.
+            // Send the query as a plain statement. A question mark in it is a PostgreSQL operator, which a
+            // PreparedStatement would mistake for a parameter.
             return super.ask(sql, maxRows);
         }
         PreparedStatement statement = statements.get(sql);

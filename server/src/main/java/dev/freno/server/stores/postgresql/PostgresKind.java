@@ -66,7 +66,7 @@ public final class PostgresKind implements StoreKind {
         return metrics;
     }
 
-    /** The host of a store whose static list has exactly one; otherwise null. */
+    /** Returns the store's host if its static host list has exactly one entry; otherwise null. */
     private @Nullable InstanceKey onlyHost(Section store) {
         return SourceSettings.read(store, port(store)) instanceof SourceSettings.Static fixed
                         && fixed.hosts().size() == 1
@@ -75,9 +75,9 @@ public final class PostgresKind implements StoreKind {
     }
 
     /**
-     * Returns whether the store measures the built-in lag but has no metric for unlisted standbys. Returns false if
-     * both slots and archiver are set to {@code Watch}, which is how the manual configures a primary that freno cannot
-     * log in to.
+     * Returns whether a store with one host needs the {@code standbys} metric added: it uses the built-in lag metric,
+     * and no metric measures its unlisted standbys. Returns false if both {@code slots} and {@code archiver} are set to
+     * {@code Watch}, which is how the manual configures a primary that freno cannot log in to.
      */
     private static boolean lacksStandbyLag(Map<String, Section> metrics) {
         Map<String, PostgresQuery> queries = new LinkedHashMap<>();

@@ -34,16 +34,17 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a node's connections to the PostgreSQL servers of one store, and classifies their errors. Immutable and
- * thread-safe. Each step blocks for at most the time limit.
+ * Opens a freno node's connections to the PostgreSQL servers of one store, and classifies their errors. Immutable and
+ * thread-safe. Connecting and each query block for at most the store's probe timeout.
  */
 final class PostgresLogin {
     private static final int MAX_ANSWER_BYTES = 512 << 10;
     private static final int MAX_DETAIL = 200;
 
     /**
-     * The SQL states with which poolers refuse startup parameters. freno does not {@code SET} the timeout later either:
-     * it would stay on the pooled connection, and cancel the statements of other clients.
+     * The SQL states with which poolers such as PgBouncer refuse the startup parameter {@code statement_timeout}. freno
+     * then connects without that parameter, and does not {@code SET} it later: the timeout would stay on the pooled
+     * connection, and cancel the statements of other clients.
      */
     private static final Set<String> POOLER_STATES = Set.of("08P01", "0A000");
 
@@ -120,14 +121,17 @@ final class PostgresLogin {
     }
 
     /**
-     * Returns whether to retry without TLS, as libpq does with {@code sslmode=prefer}: a {@code hostnossl} line may
-     * allow it.
+     * Returns whether a refused login should be retried without TLS, as libpq does with {@code sslmode=prefer}. A
+     * {@code hostnossl} line in {@code pg_hba.conf} may allow that login.
      */
     private static boolean isRefusedWithTls(SQLException refused, Tls.Mode tls) {
         return tls != Tls.Mode.DISABLED && "28000".equals(refused.getSQLState());
     }
 
-    /** Checks the first byte that it receives, to recognise a program that is not PostgreSQL. */
+    /**
+     * A socket that checks the first byte from the server, to detect that the port belongs to a program other than
+     * PostgreSQL.
+     */
     private static final class AnswerSocket extends BoundedSocket {
         private final String first;
         private boolean isKnown;
@@ -160,7 +164,8 @@ final class PostgresLogin {
         Properties options = new Properties();
         options.setProperty("ApplicationName", "freno");
         options.setProperty("socketFactory", DriverSockets.class.getName());
-        // BoundedSocket ignores this value, but without a socketTimeout the driver would retry timed-out reads forever.
+        // freno's own socket enforces the timeout and ignores this value. But without any socketTimeout, the driver
+        // would retry timed-out reads forever.
         options.setProperty("socketTimeout", "1");
         if (limitsStatements) {
             options.setProperty("options", "-c statement_timeout=" + BoundedSocket.statementMillis(limit));
@@ -168,14 +173,16 @@ final class PostgresLogin {
         options.setProperty("gssEncMode", "disable");
         // The simple query protocol works through PgBouncer, where prepared statements may land on another connection.
         options.setProperty("preferQueryMode", "simple");
-        // The driver checks this limit before it allocates a row. The socket's own limit would apply too late.
+        // Limit the size of a result in the driver, which checks it before allocating memory for a row. The socket's
+        // own size limit would apply too late.
         options.setProperty("maxResultBuffer", Integer.toString(MAX_ANSWER_BYTES));
         return options;
     }
 
     /**
-     * Adds a login that allows every authentication method, such as LDAP, because the command's own session already
-     * used it.
+     * Adds the login that was given to a freno command to the driver options. Every authentication method is allowed,
+     * including those with a cleartext password such as LDAP, because the command's own connection has already used
+     * this login.
      */
     private static void addLogin(Properties options, ServerLogin login, Tls.Mode tls) {
         options.setProperty("user", login.user());
@@ -238,7 +245,7 @@ final class PostgresLogin {
         }
         String state = String.valueOf(error.getSQLState());
         return switch (state) {
-            // Wrong password, login not authorised, no such database, insufficient privilege.
+            // These SQL states mean: wrong password, login not authorised, no such database, insufficient privilege.
             case "28P01", "28000", "3D000", "42501" ->
                 new ServerException(FailureKind.AUTH, new Note(detail, cause(state, detail)), Retry.LATER);
             // The query was cancelled, usually by the statement_timeout that freno set at login.
@@ -248,8 +255,8 @@ final class PostgresLogin {
                         FailureKind.AUTH,
                         new Note("it has no connection left for freno: " + detail, Cause.NO_CONNECTION_LEFT),
                         Retry.SLOWLY);
-            // The server accepts no connections yet. That can last for hours, and it logs each attempt, so retry
-            // slowly.
+            // The server is starting up or shutting down, and accepts no connections. Recovery can last for hours, and
+            // the server logs each attempt, so retry slowly.
             case "57P03" -> new ServerException(FailureKind.QUERY, detail, Retry.SLOWLY);
             default ->
                 detail.contains("requireAuth")
@@ -261,7 +268,10 @@ final class PostgresLogin {
         };
     }
 
-    /** Reads the cause from the message, because all refusals by {@code pg_hba.conf} have the same SQL state. */
+    /**
+     * Returns why a login was refused. The message text is needed, because all refusals by {@code pg_hba.conf} have the
+     * same SQL state.
+     */
     private static Cause cause(String state, String detail) {
         return switch (state) {
             case "3D000" -> Cause.NO_SUCH_DATABASE;

@@ -17,15 +17,15 @@ sealed interface PostgresQuery {
     /** Returns the metric's definition. Some default thresholds are derived from the given lag threshold. */
     KindMetric metric(double lag);
 
-    /** The query that a connection to this server runs. */
+    /** Returns the query to run on the given server, which is usually this query itself. */
     default PostgresQuery on(InstanceKey server) {
         return this;
     }
 
     /**
-     * The metric {@code standbys} that a store gets if it lists only one server. If that server is the primary, it
-     * reports its standbys. If it is a standby, the operator has chosen to watch only this standby, so the primary that
-     * freno finds through it reports none.
+     * The {@code standbys} metric that is added to a store which lists only one server. If that server is the primary,
+     * the metric measures its standbys. If that server is a standby, the operator wants to watch only this standby, so
+     * the other standbys of its primary are not measured.
      */
     record StandbysOfOnlyHost(InstanceKey host) implements PostgresQuery {
         @Override

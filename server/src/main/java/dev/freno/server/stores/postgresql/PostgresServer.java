@@ -52,7 +52,10 @@ final class PostgresServer extends SqlSession {
     private final WritingRoles roles = new WritingRoles();
     private final BusySessions busy = new BusySessions();
 
-    /** @param followersOf returns the consumer state for a system identifier, which is kept across connections */
+    /**
+     * @param followersOf returns the state of the slots and standbys of the cluster with a given system identifier.
+     *     That state is kept across connections
+     */
     PostgresServer(
             SqlConnection connection,
             List<PostgresQuery> queries,
@@ -98,10 +101,10 @@ final class PostgresServer extends SqlSession {
     @Override
     public Map<InstanceKey, Follower> followers(int metric, long askedNanos) throws ServerException {
         if (!(queries.get(metric) instanceof Named named)) {
-            return Map.of(); // this primary is not the store's only host: see StandbysOfOnlyHost
+            return Map.of(); // the store lists only a standby, so its siblings are not measured
         }
         if (walStatus.isAurora() && (named == Named.ARCHIVER || named.isStandbyLag())) {
-            // Aurora's storage layer handles archiving and replication.
+            // On Aurora, the storage layer handles WAL archiving and replication, so there is nothing to measure.
             return Map.of();
         }
         WalConsumers followers = followersOf.apply(walStatus.cluster());

@@ -83,7 +83,8 @@ record PostgresSettings(
     /**
      * Connects to the servers of one PostgreSQL store.
      *
-     * @param followers the consumer state by system identifier, which is kept across connections, failovers and reloads
+     * @param followers the state of each cluster's slots and standbys, by system identifier. It is kept across
+     *     connections, failovers and reloads
      */
     record StoreConnector(
             PostgresLogin login,

@@ -9,11 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects whether {@code default_transaction_read_only} is on for jobs on a PostgreSQL primary. The setting for the
- * database counts first, then the one for all roles, then the server's. A setting for the job's own role cannot be
- * seen.
+ * Detects whether {@code default_transaction_read_only} is on for jobs on a PostgreSQL primary. A setting for the
+ * database takes precedence, then a setting for all roles, then the server's configuration. freno cannot see a setting
+ * for the job's own role.
  *
- * <p>A setting for freno's own role does not apply to jobs, and hides the server's value. One instance per connection.
+ * <p>A setting for freno's own role does not apply to jobs, and hides the server's value from freno. One instance per
+ * connection.
  */
 final class ReadOnlyDetector {
     /**
@@ -63,8 +64,8 @@ final class ReadOnlyDetector {
     /** When the read-only setting was last read; 0 for never. */
     private long readNanos;
     /**
-     * Whether the connection has a read-only setting that is no longer configured, as an old connection of a pooler
-     * may.
+     * Whether the connection still has a {@code default_transaction_read_only} setting that has since been removed from
+     * its role or database, as happens with a pooler's long-lived connections.
      */
     private boolean isPooled;
 

@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class Standbys {
     /** For how long a disconnected standby blocks jobs. */
     enum DisconnectPolicy {
-        /** A disconnected standby blocks jobs for {@link #PATIENCE}, and after that is only reported. */
+        /**
+         * A disconnected standby blocks jobs for ten minutes ({@link #PATIENCE}), and after that only appears in
+         * reports.
+         */
         HOLDS_FOR_A_WHILE,
         HOLDS_UNTIL_SKIPPED
     }
@@ -101,7 +104,8 @@ final class Standbys {
         synchronized (before) {
             connectedNanos.putAll(before.connectedNanos);
             senders.inheritFrom(before.senders);
-            // Copy the clock, because the old store keeps using it until the new store takes over.
+            // Copy the primary's timestamped positions, because the old store keeps updating its own until the reload
+            // has finished.
             clock = before.clock.copy();
             history = before.history;
             recordEnd = before.recordEnd;
@@ -203,9 +207,9 @@ final class Standbys {
     }
 
     /**
-     * Returns a standby's effective replay position. While nothing commits, the primary flushes whole WAL pages, so the
-     * last record is incomplete and cannot be replayed. A standby that lacks only that record counts as caught up. A
-     * replay that hangs exactly there is noticed at the next commit.
+     * Returns a standby's effective replay LSN. While nothing commits, the primary flushes whole WAL pages, so the last
+     * WAL record is incomplete and cannot be replayed. A standby that lacks only that record counts as caught up. If
+     * replay hangs at exactly that record, freno notices at the next commit.
      */
     private long effectiveReplayLsn(long replayed, long received, long written) {
         boolean hasAll = written % CommitsOnDisk.PAGE == 0
@@ -224,8 +228,8 @@ final class Standbys {
     }
 
     /**
-     * Returns a standby's lag, or a failure if it has not reached freno's first sample of the primary, so that its lag
-     * has no bound.
+     * Returns a standby's lag in seconds. Returns a failure if the standby has not reached the oldest LSN that freno
+     * has sampled on the primary, because the lag then has no upper bound.
      */
     private Reading lag(WalPosition replayed, long askedNanos) {
         OptionalLong completeNanos = clock.completeUntilNanos(replayed);

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class WalConsumers {
     /**
-     * A slot whose consumer has confirmed nothing for this long counts as abandoned, and stops blocking jobs. A restart
-     * takes only seconds, so further throttling would not help.
+     * A replication slot whose consumer has confirmed nothing for this long counts as abandoned, and stops blocking
+     * jobs. Restarting a consumer takes only seconds, so throttling for longer would not help.
      */
     static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    /** A slot's note reports the consumer as stalled after it has confirmed nothing for this long. */
+    /** A replication slot's consumer is reported as stalled after it has confirmed no WAL for this long. */
     private static final Duration USUAL = Duration.ofMinutes(1);
 
     /** The most unconfirmed WAL, in bytes, at which a slot's consumer still counts as keeping up. */
@@ -44,8 +44,8 @@ final class WalConsumers {
     private static final int SECONDS_PER_HOUR = 3600;
 
     /**
-     * Reads the replication slots. {@code inactive_since} is NULL before version 17. The function is used because the
-     * view {@code pg_replication_slots} takes twice as long.
+     * Reads the replication slots. {@code inactive_since} is NULL before PostgreSQL 17. The query uses
+     * {@code pg_get_replication_slots()}, because the view {@code pg_replication_slots} takes twice as long.
      */
     private static final String SLOTS = """
             select slot_name, active, coalesce(wal_status, 'unused'),
@@ -94,8 +94,8 @@ final class WalConsumers {
             """;
 
     /**
-     * Tests whether any snapshot may hold back vacuum, ignoring transactions younger than a second. Finding the holder
-     * costs ten times as much.
+     * Tests whether any snapshot may hold back vacuum, ignoring transactions younger than a second. This test runs
+     * first, because the query that finds the snapshot's holder costs ten times as much.
      */
     private static final String ANY_SNAPSHOT = """
             select exists (select from pg_stat_activity
@@ -151,7 +151,7 @@ final class WalConsumers {
     private long holderSinceNanos;
 
     /**
-     * The last progress of a slot's consumer.
+     * The last time that a replication slot's consumer confirmed WAL.
      *
      * @param confirmed the LSN that the consumer has confirmed, as text
      * @param kept the bytes of WAL that the slot retained at that time
@@ -169,7 +169,10 @@ final class WalConsumers {
         return standbys;
     }
 
-    /** Inherits the progress of the consumers from before a reload. */
+    /**
+     * Inherits the recorded progress of replication slots, standbys and the archiver from before a configuration
+     * reload.
+     */
     synchronized void inheritFrom(WalConsumers before) {
         standbys.inheritFrom(before.standbys);
         synchronized (before) {
@@ -186,7 +189,7 @@ final class WalConsumers {
      */
     Map<InstanceKey, Follower> slots(SqlConnection primary, long askedNanos) throws SQLException {
         Table result = primary.query(SLOTS, Integer.MAX_VALUE);
-        // Only logical slots have a confirmed_flush_lsn.
+        // Only active logical slots need restart points. A slot is logical if it has a confirmed_flush_lsn.
         if (result.rows().stream().anyMatch(slot -> "t".equals(slot[1]) && slot[5] != null)) {
             restartPoints.write(primary, result.rows().stream().anyMatch(WalConsumers::retainsConfirmedWal));
         }
@@ -301,7 +304,7 @@ final class WalConsumers {
                         new Follower(new Failure(FailureKind.NO_DATA, why, askedNanos), false));
             }
             double written = number(archiver[2]);
-            // If the server gives no estimate, use the last known archive position.
+            // If pg_stat_archiver gives no estimate of the backlog, compute it from the last known archived position.
             double since = Double.isNaN(archived) ? 0 : written - archived;
             waiting = Math.max(0, Double.isNaN(waiting) ? since : waiting);
             archived = written - waiting;

@@ -24,7 +24,7 @@ final class WalSenders {
 
     private record Activity(Sender sender, long appearedNanos, long repliedNanos) {}
 
-    /** Returns the number of standbys that are known to be connected under each name. */
+    /** Returns, for each standby name in {@code pg_stat_replication}, how many standbys are known to be connected. */
     Map<InstanceKey, Long> countStandbys(List<Sender> senders, long probedNanos) {
         Map<String, Activity> latest = new HashMap<>();
         Map<InstanceKey, Long> newestNanos = new HashMap<>();

@@ -133,7 +133,8 @@ final class WalStatusReader {
         }
         ServerState state = queryByLastRole();
         if (state == null) {
-            // No row means that the server's role has changed since the last probe.
+            // The query for the server's last known role returned no row, so the server has been promoted or demoted
+            // since the last probe.
             isStandby = !isStandby;
             state = queryByLastRole();
         }

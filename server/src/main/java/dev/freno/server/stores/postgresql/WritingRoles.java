@@ -41,7 +41,7 @@ final class WritingRoles {
         String started = String.valueOf(server[0]);
         long log = Long.parseLong(String.valueOf(server[1]));
         if (server[3] != null) {
-            // The argument false skips the query texts, which the server would read from a file.
+            // pg_stat_statements(false) omits the query texts, which the server would have to read from a file.
             Table result = connection.query(
                     "select rolname, sum(wal_bytes) from " + server[3] + ".pg_stat_statements(false) s"
                             + " join pg_roles r on r.oid = s.userid where wal_bytes > 0 group by 1",

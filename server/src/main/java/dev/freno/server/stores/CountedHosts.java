@@ -28,9 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which hosts each metric of a store has, and whether each host counts in checks. The hosts are the listed
- * servers, the primary, consumers such as replication slots, and the series of external metrics. Guarded by the store's
- * lock.
+ * Decides which hosts each metric of a store is read from, and whether each host counts when a check is decided. A
+ * "host" is a listed database server, the primary, a consumer of the primary's log such as a replication slot, or a
+ * series of an external (Prometheus) metric. Guarded by the store's lock.
  */
 final class CountedHosts {
     private final StoreConfig config;
@@ -39,7 +39,7 @@ final class CountedHosts {
     private final Predicate<InstanceKey> leads;
     private final Events events;
     private List<InstanceKey> listed = List.of();
-    /** The listed servers whose host has no other listed server, by the name of that host in lower case. */
+    /** The listed servers by lower-case host name. A host name that several listed servers share is left out. */
     private Map<String, InstanceKey> alone = Map.of();
 
     private Rules rules = Rules.NONE;
@@ -50,11 +50,14 @@ final class CountedHosts {
      */
     private final Map<String, Map<InstanceKey, Map<InstanceKey, Follower>>> consumersByPrimary = new HashMap<>();
 
-    /** For each metric, the consumers and external series that have a value, and whether each one is abandoned. */
+    /**
+     * For each metric, the names of its log consumers (such as replication slots) or Prometheus series, each with a
+     * flag that is true if the consumer is abandoned and so no longer blocks jobs.
+     */
     private final Map<String, Map<InstanceKey, Boolean>> others = new HashMap<>();
 
     /**
-     * Creates the hosts of a store, which are empty at first.
+     * Creates the tracker of a store's hosts, with no hosts yet.
      *
      * @param roles supplies the present replication roles
      * @param leads tests whether a server is a primary, and so has no lag
@@ -85,15 +88,18 @@ final class CountedHosts {
         return host.host().toLowerCase(Locale.ROOT);
     }
 
-    /** Forgets the consumers that the previous primaries reported. The series of external metrics are kept. */
+    /**
+     * Forgets the standbys and replication slots that were reported before the primary changed. The series of external
+     * metrics are kept.
+     */
     void primariesChanged() {
         others.keySet().retainAll(config.signals().keySet());
         consumersByPrimary.clear();
     }
 
     /**
-     * Records the consumers that one primary has reported, and returns the consumers of all primaries. If two consumers
-     * have the same name, the worse reading counts.
+     * Records the consumers (standbys or replication slots) that one primary has reported, and returns the consumers of
+     * all primaries. If two consumers have the same name, the worse reading counts.
      */
     Map<InstanceKey, Follower> followers(MetricSpec metric, InstanceKey primary, Map<InstanceKey, Follower> latest) {
         Map<InstanceKey, Map<InstanceKey, Follower>> byName =
@@ -125,8 +131,8 @@ final class CountedHosts {
     }
 
     /**
-     * Replaces the consumers or external series of a metric, and returns whether the set of names or an abandoned flag
-     * has changed.
+     * Replaces the log consumers (such as replication slots) or Prometheus series of a metric. Returns whether any of
+     * them was added or removed, was abandoned, or is no longer abandoned.
      */
     boolean updateConsumers(MetricSpec metric, Map<InstanceKey, Follower> latest) {
         Map<InstanceKey, Boolean> byName = new HashMap<>();
@@ -142,7 +148,10 @@ final class CountedHosts {
         return !byName.equals(before);
     }
 
-    /** Returns the listed servers, and the consumers and external series of all metrics. */
+    /**
+     * Returns every host of the store: the listed servers, the standbys and replication slots that primaries report,
+     * and the series of external metrics.
+     */
     Set<InstanceKey> all() {
         Set<InstanceKey> all = new HashSet<>(listed);
         others.values().forEach(byName -> all.addAll(byName.keySet()));
@@ -150,7 +159,8 @@ final class CountedHosts {
     }
 
     /**
-     * Returns the hosts of a metric. A metric of the primary is read there even if the store does not list the primary.
+     * Returns the hosts that a metric is read from. A metric that exists only on the primary, such as the WAL retained
+     * by replication slots, includes the primary even if the store does not list that server.
      */
     Collection<InstanceKey> of(MetricSpec metric) {
         Set<InstanceKey> byName = others.getOrDefault(metric.name(), Map.of()).keySet();
@@ -179,11 +189,12 @@ final class CountedHosts {
 
     HostStatus status(MetricSpec metric, InstanceKey host, Moment now) {
         if (metric.ask().isPrimary() && isProbedAsPrimary(metric, host)) {
-            // This metric exists only on the primary. Skip rules and HTTP checks concern a host's lag, so they do not
-            // apply.
+            // A metric that exists only on the primary always counts there. Skip rules and HTTP checks concern a host's
+            // replication lag, so they do not apply.
             return HostStatus.COUNTED;
         }
-        // Prometheus names a server with another port, such as the exporter's, so the server is matched by host name.
+        // Prometheus labels a server's series with another port, such as the exporter's, so match the series to a
+        // listed server by host name alone.
         InstanceKey server = metric.ask() == Ask.ELSEWHERE ? alone.getOrDefault(hostName(host), host) : host;
         if (config.ignores(host) || config.ignores(server)) {
             return HostStatus.IGNORED;
@@ -214,8 +225,9 @@ final class CountedHosts {
     }
 
     /**
-     * Returns whether a server is probed for a metric of the primary. While no primary is known, any server may turn
-     * out to be the one that reports consumers, and a store's only server counts as the primary.
+     * Returns whether a server is probed for a metric that exists only on the primary. While no primary is known, a
+     * store's only server is assumed to be the primary, and for replication slots and other log consumers every server
+     * is a candidate.
      */
     private boolean isProbedAsPrimary(MetricSpec metric, InstanceKey host) {
         Roles present = roles.get();
@@ -228,8 +240,8 @@ final class CountedHosts {
     }
 
     /**
-     * Returns whether a metric is a lag computed from replication positions. The primary is left out of such a metric,
-     * so that its lag of 0 cannot stand in for replicas that have no value.
+     * Returns whether a metric is a replication lag that is computed from GTID sets or LSNs. The primary is left out of
+     * such a metric: otherwise the primary's lag of 0 would allow writes while no replica has a value.
      */
     private boolean isByPosition(MetricSpec metric) {
         return ServerSettings.isByPosition(config, config.spec().metrics().indexOf(metric));

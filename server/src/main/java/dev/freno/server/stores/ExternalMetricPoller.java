@@ -176,7 +176,7 @@ final class ExternalMetricPoller implements Runnable {
             try {
                 return InstanceKey.parse(name, InstanceKey.NO_PORT);
             } catch (IllegalArgumentException noName) {
-                // Not a valid host name, so try the next candidate.
+                // This label text is not a valid host name, so try the next way of naming the series.
             }
         }
         return settings.server();
@@ -201,7 +201,7 @@ final class ExternalMetricPoller implements Runnable {
                     ? number.doubleValue()
                     : found instanceof String text ? Double.parseDouble(text) : value;
         } catch (NumberFormatException noNumber) {
-            // The value stays NaN, which is reported as missing data.
+            // The text is not a number. The value stays NaN, and is reported below as missing data.
         }
         return Double.isFinite(value)
                 ? Reading.measured(value, askedNanos)

@@ -33,7 +33,8 @@ public final class GroupToStores implements GroupListener {
     private boolean leading;
 
     /**
-     * Sets the callbacks and the initial rules. Must be called before stores are added.
+     * Sets the callbacks for changes of leadership, and the initial throttle and skip rules. Must be called before
+     * stores are added.
      *
      * @param counter counts changes of leadership; is run at once if this node is already the leader
      * @param refresher refreshes host discovery
@@ -54,7 +55,7 @@ public final class GroupToStores implements GroupListener {
     }
 
     /**
-     * Creates the listener, without stores.
+     * Creates the listener for changes of leadership and rules, with no stores to notify yet.
      *
      * @param events receives changes of leadership and membership, and expired rules
      */
@@ -63,7 +64,7 @@ public final class GroupToStores implements GroupListener {
         this.events = events;
     }
 
-    /** Adds stores, and passes the present rules and leadership to them before returning. */
+    /** Starts notifying the given stores, and passes the current rules and leadership to them before returning. */
     synchronized void add(Collection<RunningStore> added) {
         stores.addAll(added);
         passRulesTo(added);

@@ -7,13 +7,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Handles multi-source replicas, which also replicate from unrelated databases. While such a database is down, no job
- * can write to it, so it must not block checks. Guarded by the store's lock.
+ * Handles multi-source replicas, which replicate from the store's primary and also from an unrelated primary. While the
+ * unrelated primary is down, no job can write to it, so that outage must not cause checks to be refused. Guarded by the
+ * store's lock.
  */
 record MultiSourceFilter(Servers servers) {
     /**
-     * Returns the primaries against which a replica's lag is measured. A primary that is down is left out if all listed
-     * replicas share another primary, and the two primaries have no transactions in common.
+     * Returns the primaries against which a multi-source replica's lag is measured. A primary that is down is left out
+     * if it has no transactions in common with the primary that all listed replicas replicate from.
      */
     Set<InstanceKey> relevantPrimaries(Set<InstanceKey> primaries) {
         if (primaries.size() < 2 || primaries.stream().allMatch(servers::isConnected)) {

@@ -48,7 +48,8 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
     }
 
     /**
-     * Returns whether a host is the primary and the metric applies only to replicas, so any old reading is outdated.
+     * Returns whether a host is the primary and the metric applies only to replicas. A reading from the time when that
+     * host was a replica is then not shown.
      */
     private boolean isReplicaMetricOnPrimary(HostReading host, int metric) {
         return host.status() == HostStatus.PRIMARY
@@ -81,7 +82,8 @@ record ReportDetails(StoreConfig config, Servers servers, ProbeIntervals pace, M
 
     private @Nullable String adviceFor(InstanceKey host, Moment now) {
         Server server = servers.asked().get(host);
-        // If freno may log in only to the replicas, the metrics of the primary can never be read, so add advice.
+        // A replication source that the store does not list may never allow freno's login. The metrics of the primary
+        // can then never be read, so advise the operator to set Watch for them.
         boolean isClosed = server != null
                 && server.state() == null
                 && server.failure() != null

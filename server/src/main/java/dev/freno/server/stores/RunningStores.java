@@ -168,7 +168,7 @@ public final class RunningStores implements AutoCloseable {
         for (StartedStore next : begun.values()) {
             var _ = next.read().thenRun(this::takeOverSoon);
         }
-        takeOverSoon(); // a pending store may have been waiting for one that is now removed
+        takeOverSoon(); // a new store may have been waiting for a required store that is now removed
         return changes(before, configured);
     }
 
@@ -199,7 +199,7 @@ public final class RunningStores implements AutoCloseable {
         return found != null && found.store().config().equals(config);
     }
 
-    /** Moves the matching stores from the map to the list, and returns whether any store matched. */
+    /** Moves the stores that match a filter from the map to the list, and returns whether any store matched. */
     private static boolean remove(
             Map<StoreKey, StartedStore> stores, Predicate<StartedStore> which, List<StartedStore> removed) {
         List<StartedStore> found = stores.values().stream().filter(which).toList();
@@ -215,7 +215,7 @@ public final class RunningStores implements AutoCloseable {
             try {
                 LiveStore live = new LiveStore(store.spec(), parts.dormancy().of(store, now.nanos()));
                 made.add(new RunningStore(store, live, parts.shared()));
-                // validates the settings of host discovery, such as a certificate file
+                // Create the store's host discovery only to validate its settings, such as a certificate file.
                 var _ = parts.sources().apply(store.source());
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("store " + store.spec().key() + ": " + e.getMessage(), e);
@@ -251,8 +251,9 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Returns for how long the old store keeps answering checks after a reload, at most. To prove that a lag is within
-     * the threshold, the new store must have probed the primary for as long as that lag.
+     * Returns the longest time for which the old store keeps answering checks after a reload, while its replacement
+     * collects readings. The time grows with the lag threshold: to measure a lag of 30 s, the new store needs the
+     * primary's positions of the last 30 s.
      */
     static Duration readLimit(StoreConfig store) {
         double highest = store.spec().metrics().stream()
@@ -305,7 +306,10 @@ public final class RunningStores implements AutoCloseable {
         }
     }
 
-    /** Starts serving all pending stores that are ready, in one step, and stops the stores that they replace. */
+    /**
+     * Switches checks over to all reloaded stores that have their first readings, in one step, and stops the stores
+     * that they replace.
+     */
     private synchronized void serveReadyStores() {
         List<StartedStore> ready = new ArrayList<>();
         List<StartedStore> gone = new ArrayList<>();
@@ -329,8 +333,9 @@ public final class RunningStores implements AutoCloseable {
     }
 
     /**
-     * Returns whether a pending store may answer checks: it and all stores that it requires have their first readings.
-     * A fallback store is replaced only when the new fallback of its type has its readings, too.
+     * Returns whether a store that a reload has created may start answering checks: the store and all stores that it
+     * requires have their first readings. The fallback store, which answers checks for unknown store names, is replaced
+     * only when the new fallback store has its readings, too.
      */
     private boolean isReady(StartedStore next) {
         StartedStore present = serving.get(next.key());

@@ -3,7 +3,7 @@ package dev.freno.bench.simulation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What operators do to replication channels: stop them, build relays, and point replicas to the primary. */
+/** Simulates what operators do to replication channels: stop them, set up relays, and point replicas to the primary. */
 final class Channels {
     private final World world;
     private final FollowUps followUps;
@@ -13,7 +13,7 @@ final class Channels {
         this.followUps = followUps;
     }
 
-    /** Stops the replication of a replica for a while. The node sees the same if the replica loses its link. */
+    /** Stops the replication of a replica for a while. To freno, this looks the same as a lost replication link. */
     void stop(Database replica, int millis) {
         if (replica.sourceAddress == null || replica == world.primary) {
             return;
@@ -36,7 +36,10 @@ final class Channels {
         return world.servers.stream().anyMatch(other -> other != world.primary && sourceOf(other) == source);
     }
 
-    /** The server to which a channel is connected, or else the one to which it would connect. */
+    /**
+     * Returns the source to which a server's replication channel is connected, or else the one to which it would
+     * connect.
+     */
     private @Nullable Database sourceOf(Database server) {
         return server.source != null ? server.source : world.addresses.get(server.sourceAddress);
     }
@@ -87,7 +90,10 @@ final class Channels {
         }
     }
 
-    /** Makes a server a direct replica of the primary. It is rebuilt first if the primary refuses its position. */
+    /**
+     * Makes a server a direct replica of the primary. If the primary cannot serve the server's position, the server is
+     * first rebuilt from a backup of the primary.
+     */
     void pointToPrimary(Database server) {
         Database primary = world.primary;
         if (server == primary || !server.isRunning() || !primary.isRunning()) {
@@ -109,8 +115,9 @@ final class Channels {
     }
 
     /**
-     * Lets all running servers replicate from the primary, directly or through a relay that works. The primary keeps
-     * a channel to its partner in a pair, or to an old primary that is under maintenance.
+     * Makes all running servers replicate from the primary, directly or through a working relay. The primary keeps its
+     * own channel if that leads to its partner in a master-master pair, or to an old primary that is down for
+     * maintenance.
      */
     void repair() {
         Database primary = world.primary;
@@ -146,7 +153,10 @@ final class Channels {
         }
     }
 
-    /** Whether the primary's channel leads to the server under maintenance, and that server is no relay. */
+    /**
+     * Returns whether the primary's replication channel leads to the server that is down for maintenance, and that
+     * server is not a relay.
+     */
     private boolean isOldPrimaryUnderMaintenance() {
         Database down = world.underMaintenance;
         return down != null
@@ -154,7 +164,7 @@ final class Channels {
                 && (down.sourceAddress == null || sourceOf(down) == world.primary);
     }
 
-    /** Whether the replica's channel leads to this source, and will do so after a reconnect. */
+    /** Returns whether a replica's channel leads to the given source now, and will still work after a reconnect. */
     private boolean works(Database replica, Database source) {
         return sourceOf(replica) == source
                 && world.addresses.get(replica.sourceAddress) == source

@@ -22,10 +22,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between the node and the servers of a {@link World}. A probe and its answer each take time, during which
- * the world changes. An answer can therefore be outdated when it arrives.
+ * The simulated network between the freno node and the database servers. A probe and its answer each take time, during
+ * which the servers change. An answer can therefore be outdated when it arrives.
  *
- * @param random chooses the latencies; it is the node's generator, because the node decides how many probes there are
+ * @param random chooses the latencies. It is the node's generator and not the world's, because the number of probes
+ *     depends on the node's code
  * @param lag whether {@code Seconds_Behind_Source} is used while the primary cannot be probed
  * @param deadline how long an answer may take
  */
@@ -74,12 +75,14 @@ record Connections(World world, RandomGenerator random, Lag lag, Duration deadli
         return MICRO * (50 + random.nextInt(500 * millis));
     }
 
-    /** A connection, which stays with its server even if the address moves to another one. */
+    /**
+     * A simulated database connection. It stays connected to the same server even if the address moves to another one.
+     */
     private final class Session implements ServerSession {
         private final Database server;
         private final int starts;
         private final InetAddress machine;
-        /** The replication source in the last answer about the replication status. */
+        /** The replication source that this connection reported in its last replication status. */
         private @Nullable InstanceKey reportedSource;
 
         Session(Database server) {
@@ -88,7 +91,7 @@ record Connections(World world, RandomGenerator random, Lag lag, Duration deadli
             this.machine = server.machine;
         }
 
-        /** A probe in flight. */
+        /** The outcome of a probe that has been sent to a simulated server. */
         private static final class Probe {
             boolean isAnswered;
             boolean isBroken;
@@ -119,7 +122,10 @@ record Connections(World world, RandomGenerator random, Lag lag, Duration deadli
                     showsSource && !Objects.equals(reportedSource, server.sourceAddress) ? null : ownLag(askedNanos));
         }
 
-        /** The lag that a replica reports: behind its direct source, however far that source is behind. */
+        /**
+         * Returns the lag that a replica reports itself, like {@code Seconds_Behind_Source}: the lag behind its direct
+         * source, however far that source is behind the primary.
+         */
         private Reading ownLag(long askedNanos) {
             Database source = server.source;
             if (isShuttingDown()) {
@@ -180,7 +186,8 @@ record Connections(World world, RandomGenerator random, Lag lag, Duration deadli
                 probe.isAnswered = query.get();
                 world.scheduler.wake(timeout, latency());
             } else if (server.health != Database.Health.DEAD) {
-                // The server is frozen or cut off, and answers as soon as that ends.
+                // The server is frozen or cut off from freno. Try again every 5 ms, so that it answers as soon as it is
+                // back.
                 world.scheduler.after(5 * World.MILLI, () -> arrive(probe, query, timeout));
             }
         }

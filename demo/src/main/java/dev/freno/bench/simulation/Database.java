@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A simulated database server: its health, its transactions and its replication channel. */
 final class Database {
-    /** How the server reacts to connections and queries. */
+    /** The state of a simulated server, which decides how it reacts to connections and queries. */
     enum Health {
         RUNNING,
         /** A clean shutdown is under way: queries fail, but replicas still receive the rest of the log. */
         SHUTTING_DOWN,
-        /** The process has ended, so that its machine refuses connections. */
+        /** The database process has ended, so its machine refuses connections. */
         STOPPED,
         /** The server accepts connections, but does not answer. */
         FROZEN,
-        /** The machine is gone, so that even connecting times out. */
+        /** The server's machine is gone, so even connection attempts time out. */
         DEAD
     }
 
@@ -40,24 +40,30 @@ final class Database {
 
     private int rebuilds;
 
-    /** PostgreSQL's system identifier. */
+    /** The server's PostgreSQL system identifier, which all servers of one cluster share. */
     String systemIdentifier = "7";
 
-    /** The variable part of MySQL's {@code server_uuid}. A cloned disk carries that of the original. */
+    /**
+     * The variable part of MySQL's {@code server_uuid}. A server with a cloned disk has the value of the original
+     * server.
+     */
     String uuid;
 
     Health health = Health.RUNNING;
-    /** Whether the network between the node and this server is down. Replication is not affected. */
+    /** Whether the network between freno and this server is down. Replication is not affected. */
     boolean isCutOff;
 
     boolean isReadOnly = true;
 
-    /** The replication domain in which this relay writes a heartbeat of its own; null if it writes none. */
+    /**
+     * The MariaDB replication domain in which this server, as a writable relay, writes its own heartbeat; null if it
+     * writes none.
+     */
     @Nullable String heartbeatDomain;
 
-    // The transactions of the server.
+    // The fields below hold the server's transactions.
 
-    /** The binary log or WAL, in the order of the commits on this server. */
+    /** The server's binary log or WAL: its transactions in the order in which it committed them. */
     List<Write> log = new ArrayList<>();
 
     TransactionRanges ranges = new TransactionRanges();
@@ -65,43 +71,52 @@ final class Database {
     Map<String, Write> lastLogged = new TreeMap<>();
     /** The last replicated transaction of each domain, without local transactions: MariaDB's {@code gtid_slave_pos}. */
     Map<String, Write> lastApplied = new TreeMap<>();
-    /** PostgreSQL's timeline. */
+    /** The server's PostgreSQL timeline, which each promotion increases. */
     long timeline = 1;
-    /** The length of the prefix of the primary's log in which this server is known to miss no transaction. */
+    /**
+     * How many transactions at the start of the primary's log this server is known not to be missing. The search for
+     * the oldest missing transaction resumes there.
+     */
     int verifiedPrefix;
-    /** The parsed GTID set, kept because probes are more frequent than writes; null after a change. */
+    /** The server's parsed GTID position, cached because probes are more frequent than writes; null after a write. */
     @Nullable Position cachedPosition;
 
     private BitSet executed = new BitSet();
 
-    // The replication channel.
+    // The fields below hold the state of the server's replication channel.
 
     /** The configured replication source; null if there is no channel. */
     @Nullable InstanceKey sourceAddress;
-    /** The server at the other end of the channel's connection; null while the channel is disconnected. */
+    /** The source to which the server's replication channel is connected; null while the channel is disconnected. */
     @Nullable Database source;
-    /** The source of the last connection, whose id the replication status still shows. */
+    /** The source to which the replication channel was last connected, whose id the replication status still shows. */
     @Nullable Database lastSource;
-    /** The {@link #starts} of the source when the channel connected. */
+    /**
+     * The replication source's restart count when the channel connected. If the count changes, the connection is
+     * broken.
+     */
     int sourceStarts;
-    /** The index in the source's log of the next transaction to read. */
+    /** The index, in the replication source's log, of the next transaction that this replica reads. */
     int nextInSourceLog;
-    /** The entries of {@link #lastApplied} that the channel has not yet passed in the source's log. */
+    /**
+     * For each replication domain, the last transaction that this replica had applied when it connected to its source.
+     * An entry is removed when the replica reaches that transaction in the source's log.
+     */
     final Map<String, Write> resumeAfter = new HashMap<>();
-    /** Whether an operator has stopped the channel, so that it does not reconnect. */
+    /** Whether an operator has stopped the server's replication channel, so that it does not reconnect. */
     boolean isReplicationStopped;
-    /** The applier makes no progress until this instant. */
+    /** The instant until which this replica applies no transactions. */
     long stalledUntilNanos;
-    /** How many transactions the applier reads in each step of the world. */
+    /** How many transactions this replica can apply in each simulation step of about 10 ms. */
     int speed = FULL_SPEED;
 
-    // The following times let the oracle decide which facts the freno node could have observed.
+    // The times below are used to judge which facts freno could have observed, and so whether an answer was wrong.
 
     /** When the server was first reachable after the last promotion; {@link Long#MAX_VALUE} if it has not been yet. */
     long reachedNanos;
-    /** When the server last got a replication channel after having none. */
+    /** When the server last became a replica, by getting a replication channel after having none. */
     long demotedNanos = Long.MIN_VALUE / 2;
-    /** When the node last could not reach the server. */
+    /** The last instant at which freno could not reach the server. */
     long unreachableNanos;
     /** The last time at which the server was skipped, or omitted by host discovery. */
     long leftOutNanos = Long.MIN_VALUE;
@@ -130,7 +145,7 @@ final class Database {
         return health == Health.RUNNING;
     }
 
-    /** Whether the node's probes are answered. */
+    /** Returns whether the server is running and freno can reach it over the network. */
     boolean isReachable() {
         return isRunning() && !isCutOff;
     }
@@ -163,7 +178,7 @@ final class Database {
         cachedPosition = null;
     }
 
-    /** Replaces all data by a backup of another server. */
+    /** Replaces all data of this server with a backup of another server. */
     void rebuildFrom(Database original) {
         log = new ArrayList<>();
         executed = new BitSet();
@@ -183,7 +198,10 @@ final class Database {
         uuid = name + "-" + rebuilds;
     }
 
-    /** Replaces the disk by a snapshot of another server's disk, including {@code auto.cnf}. */
+    /**
+     * Replaces this server's disk with a snapshot of another server's disk, including the {@code server_uuid} in
+     * {@code auto.cnf}.
+     */
     void cloneDiskOf(Database original) {
         rebuildFrom(original);
         uuid = original.uuid;

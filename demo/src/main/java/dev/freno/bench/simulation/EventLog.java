@@ -6,7 +6,10 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The events of a history, for the report of a wrong answer. The text is only built if it is printed. */
+/**
+ * The log of one simulation run, which is printed if freno gives a wrong answer. The text of an event is built only if
+ * the log is printed.
+ */
 final class EventLog {
     private static final double NANOS = 1e9;
 

@@ -4,9 +4,15 @@ import dev.freno.bench.simulation.Database.Health;
 import java.util.Comparator;
 import java.util.List;
 
-/** Switchovers and failovers: a replica is promoted, and the other servers are pointed to it one after another. */
+/**
+ * Simulates switchovers and failovers: a replica is promoted, and the other servers are pointed to it one after
+ * another.
+ */
 final class Failovers {
-    /** How often a switchover tests, every 10 ms, whether the candidate has caught up, before it gives up. */
+    /**
+     * How many times a switchover tests whether the chosen replica has caught up, at intervals of 10 ms, before the
+     * switchover is cancelled.
+     */
     private static final int CATCH_UP_ATTEMPTS = 200;
 
     private final World world;
@@ -35,7 +41,8 @@ final class Failovers {
         }
         Database next = world.pick(candidates);
         world.log(old + " gets no more writes, for a switchover to " + next);
-        // Two writable servers share a floating address, which moves without any change of read_only.
+        // If both servers of a master-master pair are writable, they share a virtual IP address, and a switchover
+        // pauses the application without changing read_only.
         world.isApplicationPaused = world.isPassiveWritable;
         old.isReadOnly = !world.isPassiveWritable;
         promoteWhenCaughtUp(old, next, CATCH_UP_ATTEMPTS);
@@ -59,7 +66,10 @@ final class Failovers {
         });
     }
 
-    /** The primary commits a transaction that no replica applies, and then fails. The node may have seen it. */
+    /**
+     * Simulates a lost transaction: the primary commits a transaction that no replica applies, and then fails. freno
+     * may already have seen that transaction on the primary.
+     */
     void failOverAndLoseTransaction(Health how) {
         int millis = 1 + world.chance(2_000);
         world.log(world.primary + " commits a transaction that no replica applies for " + millis + " ms");
@@ -71,9 +81,11 @@ final class Failovers {
     }
 
     /**
-     * The primary fails, and the replica with the most transactions is promoted. Unreplicated transactions are lost.
+     * Simulates a failover: the primary fails, and the replica with the most transactions is promoted. Unreplicated
+     * transactions are lost.
      *
-     * @param returnsWritable whether the old primary comes back writable, although the application has left it
+     * @param returnsWritable whether the old primary comes back writable, although the application no longer writes to
+     *     it
      */
     void failOver(Health how, boolean returnsWritable) {
         Database old = world.primary;

@@ -1,6 +1,9 @@
 package dev.freno.bench.simulation;
 
-/** The later steps of incidents, such as the restart of a failed server. A general repair cancels them all. */
+/**
+ * Schedules the later steps of simulated incidents, such as the restart of a failed server. All pending steps are
+ * cancelled when a round of incidents ends and everything is repaired.
+ */
 final class FollowUps {
     private final World world;
     private int cancellations;

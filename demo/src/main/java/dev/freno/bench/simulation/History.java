@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a simulated store. It has one or two rounds of incidents, each of 5 to 20 seconds. Before the first round
- * and after each one, the store is healthy for six seconds, in the last of which every check must be allowed.
+ * One run of the simulation, with one store. It has one or two rounds of incidents, each of 5 to 20 seconds. Before the
+ * first round and after each round, the store is healthy for six seconds, and in the sixth second every check must be
+ * allowed.
  */
 final class History {
     private static final List<Supplier<Dialect>> DIALECTS =
@@ -26,10 +27,10 @@ final class History {
     private int roundsLeft;
 
     /**
-     * The outcome of a history.
+     * The outcome of one simulation run.
      *
-     * @param wrong a description of the node's first wrong answer; null if there was none
-     * @param refusals how often a check had to be refused because of lag, and was
+     * @param wrong a description of freno's first wrong answer; null if there was none
+     * @param refusals how often freno correctly refused a check because of replication lag
      */
     record Result(@Nullable String wrong, int refusals, NeedlessRefusals needless, EventLog events) {}
 
@@ -50,11 +51,11 @@ final class History {
     }
 
     /**
-     * Runs a history to its end, or to its first wrong answer.
+     * Performs one simulation run, until its end or until freno's first wrong answer.
      *
      * @param worldSeed determines the servers, the configuration and the incidents
      * @param nodeSeed determines the latencies of probes, and the node's own random choices
-     * @param strictness the share of the threshold that the oracle allows; 1 is what the node promises
+     * @param strictness the share of the threshold above which a lag must cause a refusal; 1 is what freno promises
      */
     static Result run(long worldSeed, long nodeSeed, double strictness, HttpFetcher fetcher) {
         History history = new History(worldSeed, nodeSeed, strictness, fetcher);
@@ -70,7 +71,7 @@ final class History {
         return new Result(wrong, history.oracle.refusals(), history.oracle.needless(), history.events);
     }
 
-    /** Jobs send a check every 150 ms on average, whatever happens. */
+    /** Sends a job's check every 150 ms on average, throughout the simulation run. */
     private void sendChecks() {
         oracle.sendCheck();
         scheduler.after((1 + world.chance(300)) * World.MILLI, this::sendChecks);

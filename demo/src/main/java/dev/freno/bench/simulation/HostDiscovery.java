@@ -12,15 +12,24 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A proxy that lists the hosts of the store. It can omit a healthy host, answer late, or fail. */
+/**
+ * A simulated proxy, such as HAProxy, from which freno discovers the store's hosts. It can omit a healthy host, answer
+ * late, or fail.
+ */
 final class HostDiscovery implements HostSource {
     static final long NEVER = Long.MAX_VALUE;
 
-    /** The node drops an omitted host that has been unreachable for three seconds. One second is added as a margin. */
+    /**
+     * freno drops a host that the proxy omits once the host has been unreachable for three seconds. This value adds one
+     * second as a margin.
+     */
     private static final long SILENCE_NANOS = 4_000_000_000L;
 
     private final World world;
-    /** The first primary if the store only lists its replicas; null if the store lists all servers. */
+    /**
+     * The initial primary, if the simulated store lists only that server's replicas; null if the store lists all
+     * servers.
+     */
     private final @Nullable Database neverListed;
     /** The hosts that the proxy omits at present, and whether an operator has taken them out on purpose. */
     private final Map<Database, Boolean> omitted = new HashMap<>();
@@ -34,17 +43,18 @@ final class HostDiscovery implements HostSource {
     private boolean hasNodeFetched;
 
     /**
-     * What the node has fetched about a host.
+     * What freno has learned about one host from the simulated proxy.
      *
      * @param listedNanos since when the host has been listed
-     * @param omittedNanos since when the host has been omitted, and only counts while it answers; {@link #NEVER} while
-     *     it is listed
+     * @param omittedNanos since when the proxy has omitted the host, which then counts only while it is reachable;
+     *     {@link #NEVER} while the host is listed
      */
     private record Listing(InstanceKey address, long listedNanos, long omittedNanos) {}
 
     HostDiscovery(World world) {
         this.world = world;
-        // With two servers, a switchover would leave no replica in the list. For PostgreSQL, the manual demands all.
+        // Only some stores may leave the primary unlisted. With two servers, a switchover would leave no replica in the
+        // list, and for PostgreSQL the manual requires listing all servers.
         boolean mayListOnlyReplicas = world.servers.size() > 2 && !(world.dialect instanceof PostgresDialect);
         neverListed = mayListOnlyReplicas && world.chance(3) == 0 ? world.primary : null;
         if (neverListed != null) {
@@ -60,7 +70,7 @@ final class HostDiscovery implements HostSource {
         omitted.remove(server);
     }
 
-    /** Whether the store lists the server when the proxy works properly. */
+    /** Returns whether the simulated proxy lists the server while no incident affects the proxy. */
     boolean isListed(Database server) {
         return server != neverListed;
     }
@@ -78,7 +88,7 @@ final class HostDiscovery implements HostSource {
         return !fails && latencyNanos == 0;
     }
 
-    /** A restarted node does not remember the hosts that the proxy omits. */
+    /** Records a restart of freno, which then no longer remembers the hosts that the proxy currently omits. */
     void nodeRestarted() {
         nodeRestarts++;
         hasNodeFetched = false;
@@ -97,7 +107,7 @@ final class HostDiscovery implements HostSource {
         return mayBeDropped ? NEVER : listing.listedNanos();
     }
 
-    /** The address under which the node last fetched a server. */
+    /** Returns the address that freno last received for a server from host discovery. */
     InstanceKey knownAddress(Database server) {
         Listing listing = listings.get(server);
         return listing == null ? server.address : listing.address();
@@ -116,8 +126,9 @@ final class HostDiscovery implements HostSource {
         }
         long now = world.scheduler.nowNanos();
         Set<InstanceKey> hosts = new LinkedHashSet<>();
-        // After a repair, the proxy reports the former address of a renamed server as removed. During incidents it only
-        // omits that address, which then counts until it has been unreachable for a while.
+        // Once all incidents are repaired, the proxy reports the old address of a renamed server as removed. During
+        // incidents the proxy only omits that address, so freno keeps the address until it has been unreachable for a
+        // while.
         Set<InstanceKey> removed = new HashSet<>(world.isRepaired ? retiredAddresses : Set.of());
         world.neighbours.forEach(server -> hosts.add(server.address));
         for (Database server : world.servers) {

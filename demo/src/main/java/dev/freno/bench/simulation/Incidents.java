@@ -4,7 +4,10 @@ import dev.freno.bench.simulation.Database.Health;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses what goes wrong in a {@link World}, and repairs it afterwards. Incidents can overlap. */
+/**
+ * Chooses random incidents for the simulated servers, such as stalls and failovers, and repairs them afterwards.
+ * Incidents can overlap.
+ */
 final class Incidents {
     private static final List<Health> FAILURES =
             List.of(Health.SHUTTING_DOWN, Health.STOPPED, Health.FROZEN, Health.DEAD);
@@ -60,7 +63,8 @@ final class Incidents {
             case 32, 33 -> start("a disk is cloned", () -> channels.cloneDisk(server, millis));
             default -> throw new IllegalStateException();
         }
-        // Without any transaction, no replica of an idle primary could fall behind.
+        // Send one transaction to an idle primary, because otherwise none of its replicas could fall behind during the
+        // incident.
         if (world.workload == Workload.IDLE && world.chance(2) == 0) {
             followUps.after(world.chance(1_000), () -> {
                 world.log("a job sends one transaction to " + world.primary);
@@ -74,7 +78,7 @@ final class Incidents {
         action.run();
     }
 
-    /** Starts an event that must not cause a single refusal. */
+    /** Starts a harmless event, such as a configuration reload, that must not cause any check to be refused. */
     void startHarmlessEvent() {
         Database server = world.pick(world.servers);
         switch (world.chance(5)) {
@@ -172,9 +176,10 @@ final class Incidents {
     }
 
     /**
-     * In two situations, the manual says that freno refuses until the primary writes or an operator sets
-     * {@code Primary}. A server with a channel to a dead source may be a relay, unless it has transactions of its own.
-     * And a relay that wrote its heartbeat while the primary was down may have been promoted.
+     * Returns whether freno is expected to refuse checks until the primary writes or an operator sets {@code Primary}.
+     * The manual describes two such situations. A primary with a channel to a dead source looks like a relay, unless it
+     * has transactions of its own. And a relay that wrote its heartbeat while the primary was down looks as if it had
+     * been promoted.
      */
     private boolean isPrimaryAmbiguousUntilItWrites() {
         boolean hasDeadSource = world.underMaintenance != null && world.primary.sourceAddress != null;

@@ -5,7 +5,10 @@ import dev.freno.server.stores.mysql.MariaDbPosition;
 import dev.freno.server.stores.topology.LatestWrite;
 import java.util.Map;
 
-/** MariaDB with GTIDs in several replication domains, {@code log_slave_updates}, and no strict mode. */
+/**
+ * Simulates MariaDB with GTIDs in several replication domains, with {@code log_slave_updates}, and without
+ * {@code gtid_strict_mode}.
+ */
 final class MariaDbDialect implements Dialect {
     private long highestNumber;
 
@@ -25,16 +28,19 @@ final class MariaDbDialect implements Dialect {
     }
 
     /**
-     * A real server continues from the highest number in its own log, and so can reuse the number of a lost
-     * transaction. The simulation never does, because the node needs a second to notice that a replica has the lost
-     * transaction and not the new one.
+     * Returns a sequence number that no server has used yet. A real MariaDB server continues from the highest number in
+     * its own log, and so can reuse the number of a transaction that was lost in a failover. The simulation avoids
+     * that, because freno needs a second to notice that a replica has the lost transaction and not the new one.
      */
     @Override
     public long nextNumber(Database server, String domain) {
         return ++highestNumber;
     }
 
-    /** The source must find the replica's last transaction of each domain in its own log. */
+    /**
+     * A MariaDB replica can connect only if the source has the replica's last transaction of each domain in its binary
+     * log.
+     */
     @Override
     public boolean canReplicate(Database replica, Database source) {
         return replica.lastApplied.values().stream().allMatch(source::hasExecuted);

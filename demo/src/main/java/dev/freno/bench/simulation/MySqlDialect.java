@@ -3,7 +3,7 @@ package dev.freno.bench.simulation;
 import dev.freno.core.position.Position;
 import dev.freno.server.stores.mysql.GtidSet;
 
-/** MySQL with GTIDs and auto-positioning. */
+/** Simulates MySQL replication with GTIDs and auto-positioning. */
 final class MySqlDialect implements Dialect {
     @Override
     public String id(Database server) {
@@ -15,7 +15,7 @@ final class MySqlDialect implements Dialect {
         return id(server);
     }
 
-    /** A source refuses a replica that has more of the source's transactions than the source itself. */
+    /** A MySQL source refuses a replica that has more of the source's own transactions than the source itself. */
     @Override
     public boolean canReplicate(Database replica, Database source) {
         return replica.ranges.last(id(source)) <= source.ranges.last(id(source));

@@ -15,7 +15,7 @@ final class NeedlessRefusals {
     private final Map<String, Periods> byIncident = new TreeMap<>();
 
     /**
-     * The periods of refusal after one kind of incident.
+     * The number, total duration and longest duration of the needless refusals after one kind of incident.
      *
      * @param count the number of periods
      */

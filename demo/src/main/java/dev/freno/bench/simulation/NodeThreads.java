@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** An executor of the node whose tasks run in simulated time. */
+/** An executor that runs the freno node's background tasks in simulated time. */
 final class NodeThreads extends AbstractExecutorService implements ScheduledExecutorService {
     private final Scheduler scheduler;
     private final boolean mayBlock;
@@ -83,7 +83,10 @@ final class NodeThreads extends AbstractExecutorService implements ScheduledExec
         return true;
     }
 
-    /** The node neither awaits nor cancels scheduled tasks, so this future never completes. */
+    /**
+     * The future of a scheduled task. It never completes, which is enough because freno neither awaits nor cancels
+     * these tasks.
+     */
     private static final class Never<V> extends java.util.concurrent.CompletableFuture<V>
             implements ScheduledFuture<V> {
         @Override

@@ -23,7 +23,7 @@ final class Operations {
         node.reload(threshold);
     }
 
-    /** The node forgets all that it has seen of the servers. Only the rules, such as skipped hosts, survive. */
+    /** Restarts the freno node, which forgets all probe results. Only the rules, such as skipped hosts, survive. */
     void restartNode() {
         if (!world.scheduler.isNodeFrozen() && canNewNodeIdentifyPrimary()) {
             world.log("freno is restarted");
@@ -32,10 +32,11 @@ final class Operations {
     }
 
     /**
-     * Keeps histories within the situations that the manual supports. If two servers are writable, a new node must get
-     * to see the true primary at work: a writable relay whose primary is down has the same replication status as a
-     * primary whose passive partner is down. And a new primary that still has its channel, beside a writable old
-     * primary, has the same status as a stopped replica with errant transactions.
+     * Returns whether a restarted freno node could identify the primary, which keeps the simulation within the
+     * situations that the manual supports. If two servers are writable, the new node must be able to observe the true
+     * primary at once. Otherwise a writable relay whose primary is down looks like a primary whose passive partner is
+     * down. Likewise, a new primary that still has its channel to a writable old primary looks like a stopped replica
+     * with errant transactions.
      */
     private boolean canNewNodeIdentifyPrimary() {
         Database primary = world.primary;
@@ -105,7 +106,10 @@ final class Operations {
         followUps.after(millis, () -> node.receivesChecks = true);
     }
 
-    /** Undoes the incidents of this class. Afterwards, only a server under maintenance remains skipped. */
+    /**
+     * Undoes all incidents that affect the freno node or host discovery. Afterwards, only a server that is down for
+     * maintenance remains skipped.
+     */
     void repair() {
         world.scheduler.freezeNode(0);
         node.recoverAllHosts();

@@ -5,12 +5,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the node's answers with the true lag, before each step of the simulation.
+ * Compares freno's answers to checks with the true replication lag, before each step of the simulation.
  *
  * <ul>
- *   <li>A 200 is wrong if a server that counts has lacked a transaction of the primary for longer than the threshold.
- *       The exceptions are for what the node cannot know yet: {@link #updateKnowledgeOfPrimary},
- *       {@link #mayPassForPrimary} and {@link #hasOperatorChosenAnotherPrimary}.
+ *   <li>HTTP 200 is wrong if a listed server that is not skipped has lacked a transaction of the primary for longer
+ *       than the threshold. The exceptions cover changes that freno cannot have observed yet:
+ *       {@link #updateKnowledgeOfPrimary}, {@link #mayPassForPrimary} and {@link #hasOperatorChosenAnotherPrimary}.
  *   <li>A refusal is wrong if everything was repaired at least {@link #RECOVERY_NANOS} ago.
  * </ul>
  */
@@ -20,13 +20,13 @@ final class Oracle {
     private static final double NANOS = 1e9;
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** A lag that is far below the smallest threshold. */
+    /** A replication lag that is far below the smallest simulated threshold, so that the replica counts as healthy. */
     private static final long NEGLIGIBLE_LAG_NANOS = 50_000_000;
 
-    /** How long a list of hosts may take from host discovery to the store. */
+    /** The time that freno is allowed for passing a new list of hosts from host discovery to the store. */
     private static final long DISCOVERY_NANOS = 300_000_000;
 
-    /** How long the node may take to read the replication status of a reachable server again. */
+    /** The time that freno is allowed for reading the replication status of a reachable server again. */
     private static final long STATUS_PROBE_NANOS = 2_000_000_000;
 
     private final World world;
@@ -36,7 +36,7 @@ final class Oracle {
     private final NeedlessRefusals needless = new NeedlessRefusals();
 
     private boolean demandsPermission;
-    /** How many checks were allowed since {@link #startDemandingPermission}. */
+    /** How many checks freno has allowed in the current healthy period, in which every check must be allowed. */
     private int permissions;
 
     private @Nullable String wrong;
@@ -45,13 +45,13 @@ final class Oracle {
     /** Since when checks have been refused although all servers are healthy; {@link #NEVER} if they are not. */
     private long needlessSinceNanos = NEVER;
 
-    /** The instant of the latest promotion that the node has had time to notice. */
+    /** The instant of the latest promotion that freno has had time to notice. */
     private long noticedPromotionNanos;
 
-    /** When the node could last probe neither the primary nor any of its direct replicas. */
+    /** The last instant at which freno could probe neither the primary nor any of the primary's direct replicas. */
     private long primaryHiddenNanos;
 
-    /** @param strictness the share of the threshold that is allowed */
+    /** @param strictness the share of the threshold above which a lag must cause a refusal */
     Oracle(World world, HostDiscovery discovery, SimulatedNode node, double strictness) {
         this.world = world;
         this.discovery = discovery;
@@ -59,7 +59,7 @@ final class Oracle {
         this.strictness = strictness;
     }
 
-    /** A description of the first wrong answer; null if there was none. */
+    /** Returns a description of freno's first wrong answer; null if there was none. */
     @Nullable String wrong() {
         return wrong;
     }
@@ -73,7 +73,10 @@ final class Oracle {
         return needless;
     }
 
-    /** Sends the check of an ordinary job, which keeps the store awake, and measures needless refusals. */
+    /**
+     * Sends the check of an ordinary job, which keeps the store from becoming dormant. Also measures for how long
+     * checks are refused although all servers are healthy.
+     */
     void sendCheck() {
         Verdict verdict = node.receivesChecks && !world.scheduler.isNodeFrozen() ? node.check() : null;
         boolean isNeedless = verdict != null && !verdict.allows() && isHealthy();
@@ -86,7 +89,10 @@ final class Oracle {
         }
     }
 
-    /** Whether each server is reachable, and each replica is connected and has hardly any lag. */
+    /**
+     * Returns whether the primary is writable, each server is reachable, and each replica is connected and has hardly
+     * any lag.
+     */
     private boolean isHealthy() {
         return !world.primary.isReadOnly
                 && world.servers.stream()
@@ -108,7 +114,10 @@ final class Oracle {
         }
     }
 
-    /** Sends a check if only one answer is right at this instant, and ends the history if the node gives the other. */
+    /**
+     * Sends a check if the true state of the servers allows only one answer at this instant, and ends the simulation
+     * run if freno gives the other answer.
+     */
     void verify() {
         boolean mayKnowPrimary = updateKnowledgeOfPrimary();
         if (wrong != null || !node.receivesChecks || world.scheduler.isNodeFrozen()) {
@@ -149,7 +158,8 @@ final class Oracle {
             refusals++;
             return;
         }
-        // The node cannot extrapolate Seconds_Behind_Source, so it uses such a reading until the reading expires.
+        // freno cannot extrapolate Seconds_Behind_Source, and uses such a reading until it expires. So tolerate that
+        // much extra lag while freno relies on that value.
         if (lag > threshold + node.freshnessNanos() / NANOS || !node.usesLagReportedByReplicas()) {
             fail(String.format(
                     Locale.ROOT,
@@ -161,8 +171,9 @@ final class Oracle {
     }
 
     /**
-     * Returns whether the node can know the primary: it probes the primary itself, or has had time to read the
-     * replication status of one of the primary's replicas. A server can be promoted and fail before that.
+     * Returns whether freno can have identified the current primary: freno probes the primary itself, or has had time
+     * to read the replication status of one of the primary's replicas. A server can be promoted and then fail before
+     * either happens.
      */
     private boolean updateKnowledgeOfPrimary() {
         long now = world.scheduler.nowNanos();
@@ -209,20 +220,24 @@ final class Oracle {
     }
 
     /**
-     * Whether the node may still treat a server as a primary, of which a store can have several. That is so for two
-     * seconds after a promotion. It is also so for a server that has been reachable for less than two seconds since the
-     * promotion, if the node may last have seen a replica of it: the new primary, or a host that did not count.
+     * Returns whether freno may still mistake a server for a primary, so that the server's lag is excused. That is so
+     * for two seconds after a promotion. It is also so for a server that has been reachable for less than two seconds
+     * since the promotion, if freno may last have seen a replica of that server: the new primary, or a host that was
+     * skipped or unlisted.
      */
     private boolean mayPassForPrimary(Database server) {
         long lastProbedNanos = world.scheduler.nowNanos() - STATUS_PROBE_NANOS;
         return server.reachedNanos > lastProbedNanos
                 && (world.promotedNanos > lastProbedNanos
-                        || world.hasDisguises // the new primary may have kept its channel until a moment ago
+                        || world.hasDisguises // the new primary may only just have lost its replication channel
                         || world.primary.sourceAddress != null
                         || world.servers.stream().anyMatch(other -> other.leftOutNanos > lastProbedNanos));
     }
 
-    /** Whether an operator skips the primary while another server looks like one, which the node then uses. */
+    /**
+     * Returns whether an operator has skipped the true primary while another server looks like a primary. freno then
+     * measures lag against that other server.
+     */
     private boolean hasOperatorChosenAnotherPrimary() {
         return isSkipped(world.primary)
                 && world.servers.stream()

@@ -9,9 +9,11 @@ import dev.freno.server.stores.topology.ServerState.Source;
 import dev.freno.server.stores.topology.ServerState.Term;
 import java.util.List;
 
-/** PostgreSQL with streaming replication: all servers share one WAL, and each promotion starts a timeline. */
+/**
+ * Simulates PostgreSQL with streaming replication: all servers share one WAL, and each promotion starts a new timeline.
+ */
 final class PostgresDialect implements Dialect {
-    /** The size of a transaction in the WAL. */
+    /** The size in bytes of each simulated transaction in the WAL. */
     private static final int BYTES = 200;
 
     @Override
@@ -34,7 +36,7 @@ final class PostgresDialect implements Dialect {
         return "";
     }
 
-    /** The standby's WAL must be a prefix of the source's WAL. */
+    /** A standby can replicate from a source only if the standby's WAL is a prefix of the source's WAL. */
     @Override
     public boolean canReplicate(Database standby, Database source) {
         int size = standby.log.size();

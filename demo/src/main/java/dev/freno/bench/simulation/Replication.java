@@ -3,7 +3,10 @@ package dev.freno.bench.simulation;
 import dev.freno.bench.simulation.Database.Health;
 import org.jspecify.annotations.Nullable;
 
-/** Copies transactions along the replication channels. There are no relay logs: a replica reads its source's log. */
+/**
+ * Copies transactions from simulated sources to their replicas. There are no relay logs: a replica reads its source's
+ * log directly.
+ */
 final class Replication {
     private final World world;
 
@@ -24,7 +27,8 @@ final class Replication {
         if (source == null) {
             source = connect(replica);
         }
-        // A frozen or dead source looks idle: the connection lasts until replica_net_timeout, which is a minute.
+        // To a replica, a frozen or dead source looks idle: the connection lasts until replica_net_timeout, which is a
+        // minute.
         if (source == null || !(source.isRunning() || source.health == Health.SHUTTING_DOWN)) {
             return;
         }

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * no switch between threads.
  */
 final class Scheduler {
-    /** More steps than this at one instant mean that a loop of the node spins. */
+    /** More steps than this at one simulated instant mean that freno is stuck in a busy loop, which fails the run. */
     private static final int MAX_STEPS_AT_ONE_INSTANT = 10_000;
 
     private final PriorityQueue<Planned> plans = new PriorityQueue<>(Scheduler::compare);
-    /** The node's tasks that became due while its machine was frozen. */
+    /** The tasks of the freno node that became due while its simulated machine was frozen. */
     private final List<Planned> frozen = new ArrayList<>();
 
     private final List<Loop> loops = new ArrayList<>();
@@ -36,12 +36,12 @@ final class Scheduler {
     private boolean isOver;
     private @Nullable RuntimeException failure;
 
-    /** A probe loop, which has a thread of its own in a real node. */
+    /** A probe loop of freno, which the simulation runs step by step instead of on a thread of its own. */
     interface Loop {
         /** Returns the simulated time of the probe loop's next step. Other tasks can change this time. */
         long dueNanos();
 
-        /** Runs one step, which may block. Returns false if the loop has ended. */
+        /** Runs one step of the probe loop, which may block. Returns false if the loop has ended. */
         boolean step();
     }
 
@@ -51,7 +51,7 @@ final class Scheduler {
         private final boolean isOfNode;
         private final boolean mayBlock;
         private final @Nullable Runnable task;
-        /** The thread to wake; null for a task. */
+        /** The blocked thread that this entry wakes; null if the entry is a task. */
         private final @Nullable SimulatedThread blockedThread;
 
         private long atNanos;
@@ -72,7 +72,7 @@ final class Scheduler {
         }
     }
 
-    /** A thread of the simulation, which runs only while the scheduler has given it the turn. */
+    /** A thread of the simulation, which runs only while the scheduler has selected it as the one running thread. */
     private static final class SimulatedThread {
         private final Thread thread;
         private volatile boolean hasTurn;
@@ -102,7 +102,7 @@ final class Scheduler {
             LockSupport.unpark(thread);
         }
 
-        /** Blocks until this thread may run. Returns false if the history has ended instead. */
+        /** Blocks until the scheduler lets this thread run. Returns false if the simulation run has ended instead. */
         boolean awaitTurn() {
             while (!hasTurn && !isOver) {
                 LockSupport.park(this);
@@ -127,12 +127,12 @@ final class Scheduler {
         return nowNanos;
     }
 
-    /** Schedules a task of the world. The task must not block. */
+    /** Schedules a task that belongs to the simulated servers or network, not to freno. The task must not block. */
     void after(long nanos, Runnable task) {
         plan(new Planned(nowNanos + nanos, planned++, false, false, task, null));
     }
 
-    /** Schedules a task of the node. The task is postponed while the node's machine is frozen. */
+    /** Schedules a task of the freno node. The task is postponed while the node's simulated machine is frozen. */
     void afterInNode(long nanos, boolean mayBlock, Runnable task) {
         plan(new Planned(nowNanos + nanos, planned++, true, mayBlock, task, null));
     }
@@ -146,7 +146,7 @@ final class Scheduler {
         return plan;
     }
 
-    /** Freezes the node's machine for this long, and so postpones all of the node's tasks. */
+    /** Freezes the freno node's simulated machine for the given time, which postpones all of the node's tasks. */
     void freezeNode(long nanos) {
         frozenUntilNanos = nowNanos + nanos;
         after(nanos, this::unfreeze);
@@ -184,7 +184,7 @@ final class Scheduler {
         }
     }
 
-    /** Ends the history: blocked threads are woken, and no further task starts. */
+    /** Ends the simulation run: blocked threads are woken, and no further task starts. */
     void end() {
         isOver = true;
     }
@@ -200,7 +200,7 @@ final class Scheduler {
     }
 
     /**
-     * Runs due tasks on this thread, or hands over to the thread that is due.
+     * Runs due tasks on the current thread, or passes control to the blocked thread whose timeout is due.
      *
      * @param own the timeout at which this method returns; null if the thread is not blocked
      */
@@ -215,7 +215,8 @@ final class Scheduler {
                 return;
             }
             if (next == null) {
-                // The history has ended, and no thread is blocked.
+                // The simulation run has ended and no thread is blocked, so return control to the thread that started
+                // the run.
                 if (self != first) {
                     first.giveTurn();
                 }
@@ -259,7 +260,8 @@ final class Scheduler {
         } catch (RuntimeException bug) {
             fail(bug);
         } catch (Error bug) {
-            // Otherwise this thread would end with its turn, and all other threads would wait forever.
+            // Catch errors too. Otherwise this thread would die without passing control on, and all other threads would
+            // wait forever.
             fail(new IllegalStateException(bug));
         }
     }

@@ -51,7 +51,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A node of freno with one store. It is the real code, except for its threads, its clock and its network. */
+/**
+ * A freno node with one store, for the simulation. It runs the real code, except for its threads, its clock and its
+ * network.
+ */
 final class SimulatedNode implements AutoCloseable {
     private static final String NAME = "main";
 
@@ -70,10 +73,10 @@ final class SimulatedNode implements AutoCloseable {
     private Rules rules = Rules.NONE;
     private NodeProcess process;
 
-    /** Whether jobs send checks at present. */
+    /** Whether the simulated jobs currently send checks to this freno node. */
     boolean receivesChecks = true;
 
-    /** The configuration of the store. */
+    /** The randomly chosen configuration of the simulated store. */
     record Settings(double threshold, Lag lag, ProbeSettings probe, Dormancy dormancy) {
         static final double SMALLEST_THRESHOLD = 0.2;
 
@@ -96,7 +99,7 @@ final class SimulatedNode implements AutoCloseable {
         }
     }
 
-    /** The state that a restart of the node loses. */
+    /** The in-memory state of the freno node, which a simulated restart discards. */
     private final class NodeProcess {
         final Stores stores = new Stores(Set.of(key.type()), List.of());
         final GroupToStores group = new GroupToStores(SimulatedNode.this::log, moments);
@@ -104,10 +107,12 @@ final class SimulatedNode implements AutoCloseable {
         final Inventory inventory;
         final RunningStores running;
 
-        /** The readings for which the last check waits; null if it does not wait. */
+        /**
+         * Completes when the newer readings arrive for which the last check is waiting; null if no check is waiting.
+         */
         @Nullable CompletableFuture<Void> awaitedReadings;
 
-        /** The state of the store in which the oracle's last check was refused; null if that check was not refused. */
+        /** The state of the store when the last verification check was refused; null if that check was not refused. */
         @Nullable StoreState refusedState;
 
         boolean wasLeading;
@@ -147,7 +152,10 @@ final class SimulatedNode implements AutoCloseable {
         }
     }
 
-    /** @param random the generator for all that depends on the node's code, so that the world's generator does not */
+    /**
+     * @param random the generator for all randomness that depends on freno's code. It is separate from the generator of
+     *     the incidents, so that a seed produces the same incidents after the code has changed
+     */
     SimulatedNode(
             World world, HostDiscovery discovery, Settings settings, RandomGenerator random, HttpFetcher fetcher) {
         this.world = world;
@@ -178,7 +186,10 @@ final class SimulatedNode implements AutoCloseable {
         world.events.addNodeEvent(world.scheduler.nowNanos(), event::text);
     }
 
-    /** How long a reading is valid, which is also how long the node waits for the first reading of a new host. */
+    /**
+     * Returns for how long a reading stays valid, which is also how long freno waits for the first reading of a new
+     * host.
+     */
     long freshnessNanos() {
         return freshnessNanos;
     }
@@ -198,7 +209,10 @@ final class SimulatedNode implements AutoCloseable {
         return isLeading;
     }
 
-    /** As in a real node, checks see the change at once, and the stores are notified a moment later. */
+    /**
+     * Makes the freno node the leader or a follower. As in a real node, checks see the change at once, and the stores
+     * are notified a moment later.
+     */
     void setLeading(boolean leads) {
         isLeading = leads;
         world.scheduler.afterInNode(
@@ -236,7 +250,10 @@ final class SimulatedNode implements AutoCloseable {
         return skipped.contains(host);
     }
 
-    /** The threshold that checks use now. After a reload, it is the old one until the new store is ready. */
+    /**
+     * Returns the lag threshold that checks use now. After a reload, that is the old threshold until the new store is
+     * ready.
+     */
     double threshold() {
         LiveStore served = process.stores.find(key);
         return served == null
@@ -260,7 +277,7 @@ final class SimulatedNode implements AutoCloseable {
         return verdict;
     }
 
-    /** The answer to a check at this instant; null while the check waits for newer readings. */
+    /** Returns freno's answer to a check at this instant; null while the check waits for newer readings. */
     @Nullable Verdict check() {
         if (process.awaitedReadings == null && process.checker.needsNewReadings(request)) {
             process.awaitedReadings = process.checker.newReadings(request).toCompletableFuture();
@@ -272,7 +289,7 @@ final class SimulatedNode implements AutoCloseable {
         return process.checker.check(request);
     }
 
-    /** Whether the node falls back to {@code Seconds_Behind_Source}, because it cannot probe the primary. */
+    /** Returns whether freno has fallen back to {@code Seconds_Behind_Source}, because it cannot probe the primary. */
     boolean usesLagReportedByReplicas() {
         StoreReport report = process.running.report(key);
         return report != null
@@ -280,7 +297,7 @@ final class SimulatedNode implements AutoCloseable {
                         .anyMatch(host -> host.reading() instanceof Reading.Value value && value.mayJump());
     }
 
-    /** The status and the latest reading of each host, for the report of a wrong answer. */
+    /** Returns the status and the latest reading of each host, to be printed after a wrong answer. */
     List<String> describeHosts() {
         StoreReport report = process.running.report(key);
         return report == null
@@ -324,7 +341,7 @@ final class SimulatedNode implements AutoCloseable {
         }
     }
 
-    /** A group in which the simulation decides whether the node is the leader. */
+    /** A group of one freno node, in which the simulation decides whether that node is the leader. */
     private final class OneNode implements Group {
         @Override
         public boolean isLeading() {
@@ -358,7 +375,7 @@ final class SimulatedNode implements AutoCloseable {
         public void close() {}
     }
 
-    /** The simulated store has no HTTP checks of hosts. */
+    /** An observer that counts nothing, because the simulated store has no HTTP checks of hosts. */
     private static final class Uncounted implements HostCheckObserver {
         @Override
         public void answered(int status) {}

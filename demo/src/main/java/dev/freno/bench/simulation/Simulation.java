@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one {@link History} after another on each processor. The counters can be read from any thread. */
+/**
+ * Performs simulation runs ({@link History}) one after another on each processor. The counters can be read from any
+ * thread.
+ */
 public final class Simulation implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx();
     private final HttpFetcher fetcher = new HttpFetcher(vertx);
@@ -25,19 +28,19 @@ public final class Simulation implements AutoCloseable {
     private final double strictness;
 
     /**
-     * A wrong answer.
+     * A wrong answer that freno gave in a simulation run.
      *
-     * @param seed repeats the history
-     * @param events the events of the history, one on each line
+     * @param seed the seed that reproduces the run
+     * @param events the events of the run, one on each line
      */
     public record Failure(long seed, String what, String events) {}
 
-    /** @param seed the seed of the first history; the others have the following numbers */
+    /** @param seed the seed of the first simulation run; each further run uses the next number */
     public Simulation(long seed) {
         this(seed, 1);
     }
 
-    /** @param strictness the share of the threshold that the oracle allows; 1 is what the node promises */
+    /** @param strictness the share of the threshold above which a lag must cause a refusal; 1 is what freno promises */
     Simulation(long seed, double strictness) {
         this.next = new AtomicLong(seed);
         this.strictness = strictness;
@@ -48,12 +51,15 @@ public final class Simulation implements AutoCloseable {
         return done.get();
     }
 
-    /** How often a job was refused because a replica was behind by more than the threshold. */
+    /** Returns how often freno refused a check because a replica lagged by more than the threshold. */
     public long refusals() {
         return refusals.get();
     }
 
-    /** How long jobs were refused although all servers were healthy, with a line for each kind of incident. */
+    /**
+     * Returns a table of how long checks were refused although all servers were healthy, with one line for each kind of
+     * incident.
+     */
     public String needlessRefusals() {
         synchronized (needless) {
             return needless.toString();
@@ -61,7 +67,7 @@ public final class Simulation implements AutoCloseable {
     }
 
     /**
-     * Runs this many histories, but starts none after the time limit or a wrong answer.
+     * Performs the given number of simulation runs, but starts none after the time limit or after a wrong answer.
      *
      * @return the first wrong answer; null if there was none
      */

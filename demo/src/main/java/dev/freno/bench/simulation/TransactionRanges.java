@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The sequence numbers of the transactions that a server has executed, for each writer. There may be gaps. */
+/**
+ * The GTIDs that a simulated server has executed, as ranges of sequence numbers for each originating server. There may
+ * be gaps.
+ */
 final class TransactionRanges {
-    /** For each writer, the first and the last number of each unbroken range, in ascending order. */
+    /** For each originating server, the first and last sequence number of each unbroken range, in ascending order. */
     private final Map<String, List<long[]>> rangesByWriter = new TreeMap<>();
 
     void add(String writer, long number) {
@@ -27,13 +30,13 @@ final class TransactionRanges {
         }
     }
 
-    /** The highest sequence number of a writer; 0 if there is none. */
+    /** Returns the highest sequence number among the transactions of one originating server; 0 if there is none. */
     long last(String writer) {
         List<long[]> ranges = rangesByWriter.get(writer);
         return ranges == null ? 0 : ranges.getLast()[1];
     }
 
-    /** In the format of MySQL's {@code gtid_executed}. */
+    /** Formats the executed transactions like MySQL's {@code gtid_executed}. */
     String gtidExecuted() {
         StringBuilder text = new StringBuilder();
         rangesByWriter.forEach((writer, ranges) -> {
@@ -44,7 +47,10 @@ final class TransactionRanges {
         return text.toString();
     }
 
-    /** In the format of MariaDB's {@code gtid_binlog_state}: the last transaction of each domain and server. */
+    /**
+     * Formats the executed transactions like MariaDB's {@code gtid_binlog_state}: the last GTID of each domain and
+     * server.
+     */
     String gtidBinlogState() {
         StringBuilder text = new StringBuilder();
         rangesByWriter.forEach((writer, ranges) -> text.append(text.isEmpty() ? "" : ",")

@@ -1,15 +1,18 @@
 package dev.freno.bench.simulation;
 
-/** How often the application writes to the primary. */
+/** How often the simulated application writes to the primary. */
 enum Workload {
-    /** About 70 transactions a second. */
+    /** A busy application, which commits about 70 transactions a second. */
     BUSY(0.67),
-    /** About one transaction a second, so that some pauses are longer than the threshold. */
+    /**
+     * An application that commits about one transaction a second, so that some pauses are longer than the lag
+     * threshold.
+     */
     SPARSE(0.01),
-    /** No transactions, as at night, when the only writers are jobs that wait for freno. */
+    /** An application that commits no transactions, as at night, when the only writers are jobs that wait for freno. */
     IDLE(0);
 
-    /** The probability of a transaction in each step of the {@link World}. */
+    /** The probability that the application commits a transaction in each simulation step of about 10 ms. */
     final double writesPerStep;
 
     Workload(double writesPerStep) {

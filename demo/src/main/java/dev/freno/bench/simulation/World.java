@@ -9,14 +9,20 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The servers of one store, and the application that writes to the primary. Computes the true lag of each server. */
+/**
+ * The simulated database servers of one store, and the application that writes to their primary. Computes the true
+ * replication lag of each server.
+ */
 final class World {
     static final long MILLI = 1_000_000;
 
     /** A DNS name that points to the primary, and is moved soon after a promotion. */
     static final InstanceKey SERVICE = new InstanceKey("primary", Database.PORT);
 
-    /** A relay writes its heartbeat in one of this many steps, which is about three times a second. */
+    /**
+     * A writable relay writes its heartbeat once in this many simulation steps on average, which is about three times a
+     * second.
+     */
     private static final int STEPS_PER_HEARTBEAT = 30;
 
     final Dialect dialect;
@@ -25,27 +31,30 @@ final class World {
     final List<Database> servers = new ArrayList<>();
     final Map<InstanceKey, Database> addresses = new HashMap<>();
 
-    /** Whether replicas connect to the primary through {@link #SERVICE}. */
+    /** Whether replicas connect to the primary through a DNS name ({@link #SERVICE}) instead of its own host name. */
     final boolean hasService;
 
-    /** Whether incidents may disguise the role of a server: an old primary returns writable, or a disk is cloned. */
+    /**
+     * Whether this run includes incidents that make a server's role hard to recognize: an old primary returns writable,
+     * or a disk is cloned.
+     */
     final boolean hasDisguises;
 
     /** Whether the first two servers are a master-master pair, and take turns as the primary. */
     final boolean hasPair;
 
-    /** Whether the passive server of the pair is writable, as is usual behind a floating address. */
+    /** Whether the passive server of the master-master pair is writable, as is usual behind a virtual IP address. */
     final boolean isPassiveWritable;
 
-    /** The primary and the replica of another cluster that the store lists, too; empty if there is none. */
+    /** The primary and the replica of a second, unrelated cluster that the store also lists; empty if there is none. */
     final List<Database> neighbours = new ArrayList<>();
 
-    /** The workload outside of incidents. */
+    /** How often the application writes while no incident changes its workload. */
     final Workload usualWorkload;
 
     Workload workload;
 
-    /** The server to which the application and the jobs write. */
+    /** The true primary, to which the simulated application and the jobs write. */
     Database primary;
 
     long promotedNanos;
@@ -53,20 +62,26 @@ final class World {
     /** Whether the application holds back its writes until a switchover has ended. */
     boolean isApplicationPaused;
 
-    /** The server that stays down, and skipped, after everything else has been repaired; null if there is none. */
+    /**
+     * The server that stays down for maintenance, and skipped, after all other incidents are repaired; null if there is
+     * none.
+     */
     @Nullable Database underMaintenance;
 
-    /** Whether no incident is under way. */
+    /** Whether all simulated incidents have been repaired. */
     boolean isRepaired = true;
 
     String lastIncident = "the start";
 
-    /** Never used for what the node causes, such as probes, so that a seed does not depend on the node's code. */
+    /**
+     * The random generator for servers and incidents. It is never used for anything that freno causes, such as probes,
+     * so that a seed produces the same incidents after freno's code has changed.
+     */
     private final RandomGenerator random;
 
     /**
-     * For each transaction that the primary did not originate as primary, the time from which a replica that lacks the
-     * transaction counts as lagging.
+     * When each transaction that the primary got from another server, or had before its promotion, began to count as
+     * written on the primary. A replica that lacks the transaction lags from that instant.
      */
     private final Map<Write, Long> owedSinceNanos = new HashMap<>();
 
@@ -104,11 +119,11 @@ final class World {
         if (hasDisguises && chance(3) == 0) {
             addNeighbours();
         }
-        writeOnPrimary(); // even an idle primary has created its tables
+        writeOnPrimary(); // even an idle primary has at least one transaction, which created its tables
         step();
     }
 
-    /** A random number from 0 to {@code bound - 1}. */
+    /** Returns a random number from 0 to {@code bound - 1}. */
     int chance(int bound) {
         return random.nextInt(bound);
     }
@@ -133,7 +148,9 @@ final class World {
         neighbours.getLast().sourceAddress = neighbours.getFirst().address;
     }
 
-    /** Commits and replicates transactions, every 10 ms on average. */
+    /**
+     * Runs one simulation step, which commits and replicates transactions, and schedules the next step in about 10 ms.
+     */
     private void step() {
         if (random.nextDouble() < workload.writesPerStep) {
             writeOnPrimary();
@@ -164,18 +181,21 @@ final class World {
         }
     }
 
-    /** Whether the primary has any transaction with its own {@code server_uuid} or {@code server_id}. */
+    /** Returns whether the primary has any transaction with its own {@code server_uuid} or {@code server_id}. */
     boolean hasPrimaryEverWritten() {
         return primary.log.stream().anyMatch(write -> write.writer().equals(dialect.writer(primary, write.domain())));
     }
 
-    /** Commits a transaction despite {@code read_only}, as {@code ANALYZE TABLE} does. */
+    /** Commits an errant transaction on a replica despite {@code read_only}, as {@code ANALYZE TABLE} does. */
     void writeErrantTransaction(Database server) {
         log(server + " commits an errant transaction");
         commit(server, domainOf(server), true);
     }
 
-    /** The servers of a pair need a replication domain each, as the manuals of MariaDB and freno demand. */
+    /**
+     * Chooses the MariaDB replication domain for a server's next transaction. Each server of a master-master pair has
+     * its own domain, as the manuals of MariaDB and freno require.
+     */
     private String domainOf(Database server) {
         if (hasPair) {
             return server.name.substring(2);
@@ -220,7 +240,7 @@ final class World {
         log(server + " is back");
     }
 
-    /** Points a server's replication channel to a source and starts it, or removes the channel for null. */
+    /** Points a server's replication channel to a source and starts the channel. A null source removes the channel. */
     void setSource(Database server, @Nullable Database source) {
         server.disconnect();
         server.isReplicationStopped = false;
@@ -235,22 +255,25 @@ final class World {
         }
     }
 
-    /** The other server of the pair, if there is a pair. */
+    /** Returns the server of the master-master pair that is not the primary; null if there is no such pair. */
     @Nullable Database passivePrimary() {
         return hasPair ? servers.get(primary == servers.getFirst() ? 1 : 0) : null;
     }
 
-    /** Records that the primary has received a transaction from the other server of the pair. */
+    /**
+     * Records that a transaction from elsewhere, such as the passive server of a master-master pair, is now on the
+     * primary. Replicas that lack the transaction lag from this instant.
+     */
     void recordArrivalOnPrimary(Write write) {
         owedSinceNanos.put(write, scheduler.nowNanos());
     }
 
-    /** Makes a server writable, and moves the application to it. */
+    /** Promotes a server to primary: makes it writable, and directs the application's writes to it. */
     void promote(Database next) {
         next.isReadOnly = false;
         next.heartbeatDomain = null;
         isApplicationPaused = false;
-        // With a shared WAL archive, PostgreSQL never uses a timeline twice.
+        // Use a timeline that no server has used yet, as PostgreSQL does with a shared WAL archive.
         next.timeline = ++newestTimeline;
         // Transactions that the old primary lacks count towards the other servers' lag only from now on.
         next.log.stream().filter(write -> !primary.hasExecuted(write)).forEach(this::recordArrivalOnPrimary);
@@ -261,16 +284,22 @@ final class World {
         primary = next;
         promotedNanos = scheduler.nowNanos();
         if (dialect instanceof PostgresDialect) {
-            writeOnPrimary(); // the end-of-recovery record
+            writeOnPrimary(); // PostgreSQL writes an end-of-recovery record when it is promoted
         }
     }
 
-    /** Whether replication delivers this transaction of the primary's log to every replica that lacks it. */
+    /**
+     * Returns whether replication delivers this transaction from the primary's log to every replica that lacks it. In
+     * MariaDB, an errant transaction may never be delivered.
+     */
     boolean isOwed(Write write) {
         return !write.isLocal() || dialect.sendsAllMissingTransactions();
     }
 
-    /** For how long a server has lacked a transaction that the primary has; 0 if it lacks none. */
+    /**
+     * Returns a server's true replication lag: for how long it has lacked a transaction that the primary has; 0 if it
+     * lacks none.
+     */
     long lagNanos(Database server) {
         if (server == primary) {
             return 0;

@@ -1,9 +1,9 @@
 package dev.freno.bench.simulation;
 
 /**
- * A committed transaction.
+ * A transaction that a simulated server has committed.
  *
- * @param index its number among all transactions of the history, from 0
+ * @param index the transaction's number among all transactions of the simulation run, from 0
  * @param domain MariaDB's replication domain
  * @param writer the GTID without its sequence number: a {@code server_uuid}, or a domain and a {@code server_id}
  * @param number the sequence number of the GTID; for PostgreSQL, the number of the WAL record

@@ -1,9 +1,9 @@
 /**
- * Runs the real code of a node against simulated database servers, in simulated time, and compares each answer with the
- * true replication lag.
+ * Runs the real code of a freno node against simulated database servers, in simulated time, and compares each answer to
+ * a check with the true replication lag.
  *
- * <p>A {@link dev.freno.bench.simulation.History} is one run, which its seed determines. For example, db1 feeds db2 and
- * db3, and the threshold is 1 s:
+ * <p>A {@link dev.freno.bench.simulation.History} is one run, which is determined by its random seed. For example, db2
+ * and db3 replicate from db1, and the threshold is 1 s:
  *
  * <pre>
  *  6.2 s  db2 applies nothing for 3000 ms     from 7.2 s on, a 200 is wrong
@@ -14,9 +14,9 @@
  * </pre>
  *
  * <p>{@link dev.freno.bench.simulation.Incidents} chooses the events, the {@link dev.freno.bench.simulation.World}
- * holds the servers, and the {@link dev.freno.bench.simulation.Oracle} judges the answers. The world never depends on
- * what the node does, and has its own random generator. A seed therefore describes the same events after the node's
- * code has changed.
+ * holds the servers, and the {@link dev.freno.bench.simulation.Oracle} judges the answers. The servers and incidents
+ * never depend on what freno does, and have their own random generator. A seed therefore produces the same events after
+ * freno's code has changed.
  */
 @NullMarked
 package dev.freno.bench.simulation;

@@ -8,6 +8,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -157,8 +159,13 @@ abstract class ChangeRunContract {
     /** The job ended with status 1, because it had changed more rows than it had counted. */
     @Test
     void rowsThatBeginToMatch_areNoError_andAreExplained(@TempDir Path directory) throws SQLException {
+        execute(IntStream.rangeClosed(5, 300)
+                .mapToObj(id -> "(" + id + ", 50)")
+                .collect(Collectors.joining(", ", "insert into orders values ", "")));
+        // The first chunk, of 100 rows, waits for the lock on order 1. So the chunk with the last two orders starts
+        // after the commit, and sees that they match.
         execute("begin");
-        execute("update orders set total = 0 where id < 4"); // the job waits for these locks
+        execute("update orders set total = 0 where id in (1, 299, 300)");
         try (FrenoProcess job = change(directory, "--delete-from", "orders", "--where", "total < 15")) {
             Eventually.eventually("the count", NodeFixture.SOON, () -> job.out().contains("orders: 1 row matches"));
             execute("commit");

@@ -18,6 +18,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
@@ -40,9 +43,6 @@ final class PatroniHosts implements HostSource {
 
     private static final Duration CONNECT_LIMIT = Duration.ofMillis(500);
     private static final Duration LEADER_LIMIT = Duration.ofSeconds(1);
-
-    /** The maximum number of unlisted members to test per fetch, because each TCP connect may run into its timeout. */
-    private static final int MAX_TRIED = 4;
 
     private static final int OK = 200;
 
@@ -130,13 +130,16 @@ final class PatroniHosts implements HostSource {
         }
         Set<InstanceKey> members = new HashSet<>();
         Set<InstanceKey> running = new HashSet<>();
-        int tried = 0;
+        Set<InstanceKey> reachable = findReachable(rememberedMembers.entrySet().stream()
+                .filter(each -> !cluster.names.contains(each.getKey()))
+                .map(each -> each.getValue().host)
+                .toList());
         for (Map.Entry<String, RememberedMember> each : rememberedMembers.entrySet()) {
             RememberedMember member = each.getValue();
             if (cluster.names.contains(each.getKey())) {
                 continue;
             }
-            if (tried++ < MAX_TRIED && acceptsConnections(member.host)) {
+            if (reachable.contains(member.host)) {
                 member = new RememberedMember(member.host, now, true, member.wasNamed);
                 each.setValue(member);
             }
@@ -179,6 +182,24 @@ final class PatroniHosts implements HostSource {
             // The leader's list of standbys only supplements the member list, so a failure is ignored.
         }
         return standbys;
+    }
+
+    /**
+     * Returns the hosts that accept a TCP connection. All hosts are tried at the same time, because the connection to
+     * each dead host can run into its timeout.
+     */
+    private static Set<InstanceKey> findReachable(List<InstanceKey> hosts) {
+        Set<InstanceKey> reachable = ConcurrentHashMap.newKeySet();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (InstanceKey host : hosts) {
+                threads.execute(() -> {
+                    if (acceptsConnections(host)) {
+                        reachable.add(host);
+                    }
+                });
+            }
+        }
+        return reachable;
     }
 
     private static boolean acceptsConnections(InstanceKey host) {

@@ -19,6 +19,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -256,6 +257,29 @@ class PatroniHostsTest extends HostSourceContract {
             assertThat(source.fetch(Duration.ofSeconds(20)).unnamed())
                     .as("the member has moved")
                     .doesNotContain(standby);
+        }
+    }
+
+    /** Only four unlisted members were tested, so dead members hid a running standby from the store. */
+    @Test
+    void fetch_whenManyMembersAreNoLongerListed_findsEachThatRuns() throws Exception {
+        List<ServerSocket> servers = new ArrayList<>();
+        try {
+            for (int member = 0; member < 8; member++) {
+                servers.add(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
+            }
+            List<InstanceKey> standbys = servers.stream()
+                    .map(server -> new InstanceKey("127.0.0.1", server.getLocalPort()))
+                    .toList();
+            HostSource source = first.source();
+            first.lists(standbys);
+            source.fetch(Duration.ofSeconds(20));
+            names(0, "");
+            assertThat(source.fetch(Duration.ofSeconds(20)).unnamed()).containsExactlyInAnyOrderElementsOf(standbys);
+        } finally {
+            for (ServerSocket server : servers) {
+                server.close();
+            }
         }
     }
 

@@ -34,6 +34,9 @@ public abstract class Bench implements Callable<Integer> {
     /** The command line that starts a freno node. The path of a configuration file must be appended. */
     List<String> serving = serveCommand();
 
+    /** The command line that starts freno as a user does. A subcommand and its arguments must be appended. */
+    List<String> launcher = launcherCommand();
+
     PrintStream out = System.out;
 
     /** Throws a usage error if a command-line option has an invalid value. */
@@ -97,6 +100,16 @@ public abstract class Bench implements Callable<Integer> {
         }
         command.addAll(List.of("serve", "--config"));
         return command;
+    }
+
+    /**
+     * Returns the script that has started this process, because that script chooses the JVM options and the class
+     * archive for each subcommand. Without a script, as in an IDE, returns the command line of this JVM.
+     */
+    private static List<String> launcherCommand() {
+        String script = System.getProperty("freno.command");
+        List<String> serve = serveCommand();
+        return script == null ? serve.subList(0, serve.indexOf("serve")) : List.of(script);
     }
 
     /** A benchmark that repeats its measurement {@code --rounds} times. */

@@ -133,13 +133,12 @@ final class ChangeBench extends Bench.RepeatedBench {
 
     private Map<String, PurgeTool> tools(PurgeBenchServer server, Path log) {
         Map<String, PurgeTool> tools = new LinkedHashMap<>();
-        List<String> freno = serving.subList(0, serving.indexOf("serve"));
         tools.put(
                 "freno change",
                 (table, condition) -> run(
                         log,
                         Program.line(
-                                freno,
+                                launcher,
                                 "change",
                                 "--database",
                                 server.address(),

@@ -105,14 +105,7 @@ final class OrphansBench extends Bench {
     /** Runs {@code freno change} to purge the orphans, and returns the process's peak resident memory in KiB. */
     private long runCommand(PurgeBenchServer server) throws IOException {
         List<String> command = Program.line(
-                serving.subList(0, serving.indexOf("serve")),
-                "change",
-                "--database",
-                server.address(),
-                "--delete-from",
-                "orders",
-                "--where",
-                CONDITION);
+                launcher, "change", "--database", server.address(), "--delete-from", "orders", "--where", CONDITION);
         if (server.address().startsWith("postgresql")) {
             // Make freno ignore the benchmark's own logical replication slot. The slot is read only after the purge, so
             // freno would otherwise wait for the slot to catch up.

@@ -31,11 +31,17 @@ public final class BuiltFreno {
         return Stream.concat(java.stream(), Stream.of(words)).toList();
     }
 
-    /**
-     * What serves, to be followed by the name of a configuration file. It is the program that the tests of the module {@code cli} have
-     * installed, if they ran before: a start of that one takes the least CPU.
-     */
+    /** Returns the command line that starts a node. The path of a configuration file must be appended. */
     public static List<String> serveCommand() {
+        return Stream.concat(launcher().stream(), Stream.of("serve", "--config"))
+                .toList();
+    }
+
+    /**
+     * Returns the command line that starts freno. If the tests of the module {@code cli} have installed the program, that
+     * installation is used, because its class archives save most of the CPU of a start.
+     */
+    public static List<String> launcher() {
         Path home = MODULE.resolve("../cli/target/installed");
         boolean isInstalled = JAR.toFile().exists()
                 && home.resolve("lib/.trained").toFile().lastModified()
@@ -44,9 +50,7 @@ public final class BuiltFreno {
                 ? List.of(
                         "/usr/bin/env",
                         "FRENO_JAVA_OPTS=" + QUICK,
-                        home.resolve("bin/freno").toString(),
-                        "serve",
-                        "--config")
-                : command("serve", "--config");
+                        home.resolve("bin/freno").toString())
+                : command();
     }
 }

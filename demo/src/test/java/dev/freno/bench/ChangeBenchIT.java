@@ -18,7 +18,7 @@ class ChangeBenchIT {
     void change_ofAFewRows_measuresFrenoAndTheOthers(String server) throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ChangeBench bench = new ChangeBench();
-        bench.serving = BuiltFreno.serveCommand();
+        bench.launcher = BuiltFreno.launcher();
         bench.sizes = List.of(4_000);
         bench.servers = List.of(server);
         bench.nightly = 1_000;

@@ -16,7 +16,7 @@ class OrphansBenchIT {
     void orphans_ofAFewRows_measuresMemoryAndTransactions() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         OrphansBench bench = new OrphansBench();
-        bench.serving = BuiltFreno.serveCommand();
+        bench.launcher = BuiltFreno.launcher();
         bench.sizes = List.of(900);
         bench.servers = List.of("postgresql");
         bench.out = new PrintStream(out, true, StandardCharsets.UTF_8);

@@ -8,6 +8,7 @@ import dev.freno.client.change.checkpoint.TableStore;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.plan.Tenant;
+import dev.freno.client.change.plan.UpdateMarker;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Sessions.Purpose;
 import dev.freno.client.change.sql.SqlFailure;
@@ -78,9 +79,8 @@ record JobStorage(CheckpointStore store, String name, AfterStop afterStop, Strin
         String[] lines = problem.split("\n", 2);
         String refusal = lines[0] + ", so the job can keep no checkpoint. After a stop, the same command would change"
                 + " rows a second time." + (lines.length > 1 ? " " + lines[1] : "");
-        ChangePlan.Matching matching = plan.matching();
         boolean isSafe = plan.isDelete() || plan.isIdempotent();
-        if (!isSafe && (matching == null || !matching.analysis().isStable())) {
+        if (!isSafe && UpdateMarker.condition(plan).isEmpty()) {
             throw new IllegalArgumentException(refusal);
         }
         notices.accept(

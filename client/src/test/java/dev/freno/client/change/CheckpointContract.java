@@ -47,6 +47,27 @@ abstract class CheckpointContract extends BusyDatabase {
                 .isEqualTo(1_000);
     }
 
+    /** The job committed the chunks whose rows stopped matching, and was refused at the first row that did not. */
+    @Test
+    void update_withoutACheckpointAfterWhichOnlyLateRowsStillMatch_isRefusedBeforeAnyChange() throws SQLException {
+        sql(
+                "CREATE TABLE counters (id INT PRIMARY KEY, n INT, state VARCHAR(9))",
+                "INSERT INTO counters SELECT n, 1000 - n, 'old' FROM numbers",
+                "GRANT SELECT, UPDATE ON counters TO busy_job");
+
+        for (Task task : List.of(
+                new Task.Update("counters", "n = n + 500", "n < 1000"),
+                new Task.Update("counters", "n = n + 500, state = 'old'", "n < 1000 AND state = 'old'"))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> finish(run(task, as(JOB))))
+                    .withMessageContaining("GRANT");
+            assertThat(count("counters WHERE n = 1000 - id")).isEqualTo(1_000);
+        }
+
+        finish(run(new Task.Update("counters", "n = n + 500, state = 'new'", "n < 1000 AND state = 'old'"), as(JOB)));
+        assertThat(count("counters WHERE n = 1500 - id")).isEqualTo(1_000);
+    }
+
     /** The job refused to resume, and the new name that it advised changed the first rows twice. */
     @Test
     void resume_afterTheTableWasRewritten_continues() throws SQLException {

@@ -5,6 +5,7 @@ import dev.freno.client.change.family.FamilyTable;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChangePlan.Matching;
 import dev.freno.client.change.plan.Move;
+import dev.freno.client.change.plan.UpdateMarker;
 import dev.freno.client.change.sql.ChunkRows;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.ForeignKey;
@@ -106,7 +107,8 @@ public final class LockingWriter implements ChunkWriter {
             checkMove(connection, keys.size(), affected, deleted - (result.changed() - keys.size()));
         }
         if (!refusalIfStillMatching.isEmpty()
-                && !selector.select(connection, matching.where(), keys).isEmpty()) {
+                && !selector.select(connection, UpdateMarker.condition(plan), keys)
+                        .isEmpty()) {
             throw new IllegalArgumentException(refusalIfStillMatching);
         }
         return new Result(result.changed(), result.tables(), result.nanos(), kept, List.of(), null, true);

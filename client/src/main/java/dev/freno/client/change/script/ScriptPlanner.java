@@ -4,6 +4,7 @@ import dev.freno.client.change.checkpoint.JobsTable;
 import dev.freno.client.change.plan.ChangePlan;
 import dev.freno.client.change.plan.ChildrenWithoutCopy;
 import dev.freno.client.change.plan.Task;
+import dev.freno.client.change.plan.UpdateMarker;
 import dev.freno.client.change.script.Script.Job;
 import dev.freno.client.change.sql.Dialect;
 import dev.freno.client.change.sql.Query;
@@ -284,10 +285,9 @@ final class ScriptPlanner {
      * script.
      */
     private void requireCheckpoint(ChangePlan plan) throws SQLException {
-        ChangePlan.Matching rows = plan.matching();
         // Such an UPDATE can still run without a checkpoint, if the updated rows turn out to no longer match its
         // condition.
-        boolean mayBeAccepted = rows != null && rows.analysis().isStable();
+        boolean mayBeAccepted = !UpdateMarker.condition(plan).isEmpty();
         if (plan.isDelete() || plan.isIdempotent() || !(isAdvice || (!jobs.isEmpty() && !mayBeAccepted))) {
             return;
         }

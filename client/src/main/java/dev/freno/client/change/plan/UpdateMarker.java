@@ -1,0 +1,117 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.plan.ChangePlan.Matching;
+import dev.freno.client.change.sql.Template;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the conjuncts of an {@code UPDATE}'s condition that can mark a row as done, such as {@code state = 'old'} in
+ * {@code SET n = n + 1, state = 'new' WHERE state = 'old'}. Such an update is safe to repeat without a checkpoint.
+ *
+ * <p>A conjunct qualifies if it has the same value for all updated rows. The first updated row then shows whether the
+ * job is safe, before anything is committed. {@code total < 40} does not qualify in {@code SET total = total + 30}: it
+ * becomes false for some rows, and stays true for others.
+ */
+public final class UpdateMarker {
+    /** Any other word that is not the name of a function is assumed to be a column. */
+    private static final Set<String> KEYWORDS = Set.of(
+            "AND",
+            "BETWEEN",
+            "CURRENT_DATE",
+            "CURRENT_TIMESTAMP",
+            "DISTINCT",
+            "FALSE",
+            "FROM",
+            "IN",
+            "IS",
+            "LIKE",
+            "NOT",
+            "NULL",
+            "OR",
+            "TRUE");
+
+    private UpdateMarker() {}
+
+    /** Returns the qualifying conjuncts, joined by {@code AND}; empty if there are none. */
+    public static String condition(ChangePlan plan) {
+        Matching matching = plan.matching();
+        if (matching == null || matching.isGone() || !matching.analysis().isStable()) {
+            return "";
+        }
+        Template update = matching.chosen().get(0);
+        List<Template> conjuncts = Conjuncts.of(update.of(matching.where())).stream()
+                .map(update::of)
+                .filter(conjunct -> !conjunct.has(Set.of("SELECT", "TABLE")))
+                .toList();
+        return conjuncts.stream()
+                .filter(conjunct -> !columns(conjunct).isEmpty()
+                        && columns(conjunct).stream()
+                                .allMatch(column -> matching.assigned().contains(column)
+                                        && getsOneValue(update, column, conjunct, conjuncts)))
+                .map(conjunct -> "(" + conjunct + ")")
+                .collect(Collectors.joining(" AND "));
+    }
+
+    /** Whether a column gets the same value in all rows, as far as the conjunct {@code tested} can distinguish. */
+    private static boolean getsOneValue(Template update, String column, Template tested, List<Template> conjuncts) {
+        // With WHERE n = 0, even SET n = n + 1 assigns a constant.
+        Set<String> constants =
+                conjuncts.stream().anyMatch(conjunct -> isEquality(conjunct, column)) ? Set.of(column) : Set.of();
+        for (int at : update.assigned()) {
+            List<String> name = update.name(at);
+            if (!SqlWords.names(name).contains(column)) {
+                continue;
+            }
+            int equalsSign = at + 2 * name.size() - 1;
+            int end = equalsSign;
+            int where = update.find(at, "WHERE");
+            while (end < where
+                    && !(update.is(end, ",") && update.tokens.get(end).group() < 0)) {
+                end++;
+            }
+            Template value = update.of(update.is(equalsSign, "=") ? update.text(equalsSign + 1, end) : "");
+            if (value.tokens.isEmpty()
+                    || value.has(Set.of("SELECT", "TABLE"))
+                    || !constants.containsAll(columns(value))
+                    || (SqlWords.usesChance(value.toString()) && !isNullTest(tested))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether a conjunct is {@code column = literal}. */
+    private static boolean isEquality(Template conjunct, String column) {
+        int equalsSign = 2 * conjunct.name(0).size() - 1;
+        return conjunct.is(equalsSign, "=")
+                && conjunct.tokens.size() == equalsSign + 2
+                && conjunct.tokens.get(equalsSign + 1).isValue()
+                && columns(conjunct).equals(Set.of(column));
+    }
+
+    /** Whether a conjunct is {@code column IS NULL}. */
+    private static boolean isNullTest(Template conjunct) {
+        int afterName = 2 * conjunct.name(0).size() - 1;
+        return conjunct.is(afterName, "IS")
+                && conjunct.is(afterName + 1, "NULL")
+                && conjunct.tokens.size() == afterName + 2;
+    }
+
+    private static Set<String> columns(Template expression) {
+        Set<String> columns = new HashSet<>();
+        for (int i = 0; i < expression.tokens.size(); i++) {
+            List<String> name = expression.name(i);
+            if (!name.isEmpty()
+                    && !expression.tokens.get(i).isValue()
+                    && !expression.isKeyword(i, KEYWORDS)
+                    && !expression.is(i + 1, ".")
+                    && !expression.is(i + 1, "(")) {
+                columns.add(SqlWords.name(name.get(0)));
+            }
+        }
+        return columns;
+    }
+}

@@ -1,5 +1,6 @@
 package dev.freno.cli;
 
+import dev.freno.cli.log.LogLevels;
 import dev.freno.client.CheckService;
 import dev.freno.server.Features;
 import dev.freno.server.PrivateNode;

@@ -1,5 +1,6 @@
 package dev.freno.cli;
 
+import dev.freno.cli.command.FrenoCommand;
 import dev.freno.server.BuildInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ public interface ExtraCommand extends Callable<Integer> {
                     %1$s demo and %1$s bench start databases and need test tools, which no server should hold. They are in
                     %2$s, beside the package that this freno is from. To add them:
                       tar -xzf %2$s -C %3$s
-                    """, Freno.name(), archive, home);
+                    """, FrenoCommand.programName(), archive, home);
             return FrenoCommand.FAILED;
         }
     }

@@ -1,5 +1,24 @@
 package dev.freno.cli;
 
+import dev.freno.cli.command.FrenoCommand;
+import dev.freno.cli.job.ChangeCommand;
+import dev.freno.cli.job.CheckCommand;
+import dev.freno.cli.job.RunCommand;
+import dev.freno.cli.job.WaitCommand;
+import dev.freno.cli.log.LogLevels;
+import dev.freno.cli.migration.CompareCommand;
+import dev.freno.cli.migration.ImportRulesCommand;
+import dev.freno.cli.node.AccessCommand;
+import dev.freno.cli.node.ConfigCommand;
+import dev.freno.cli.node.GroupCommand;
+import dev.freno.cli.node.HealthCommand;
+import dev.freno.cli.node.SchemaCommand;
+import dev.freno.cli.node.ServeCommand;
+import dev.freno.cli.rules.RuleCommands;
+import dev.freno.cli.rules.ThrottledCommand;
+import dev.freno.cli.status.AskCommands;
+import dev.freno.cli.status.WatchCommand;
+import dev.freno.cli.status.WhatIfCommand;
 import dev.freno.server.BuildInfo;
 import dev.freno.server.config.ConfigLoader.ConfigSources;
 import dev.freno.server.config.PlainText;
@@ -83,7 +102,7 @@ public final class Freno extends FrenoCommand {
         commands.put("change", () -> new ChangeCommand());
         commands.put("wait", () -> new WaitCommand());
         commands.put("run", () -> new RunCommand());
-        commands.put("check", () -> new AskCommands.Check());
+        commands.put("check", () -> new CheckCommand());
         commands.put("status", () -> new AskCommands.Status());
         commands.put("explain", () -> new AskCommands.Explain());
         commands.put("watch", () -> new WatchCommand());
@@ -96,13 +115,13 @@ public final class Freno extends FrenoCommand {
         commands.put("unexempt", () -> new RuleCommands.Unexempt());
         commands.put("skip-host", () -> new RuleCommands.SkipHost());
         commands.put("recover-host", () -> new RuleCommands.RecoverHost());
-        commands.put("throttled", () -> new AskCommands.Throttled());
+        commands.put("throttled", () -> new ThrottledCommand());
         commands.put("serve", () -> new ServeCommand());
         commands.put("config", () -> new ConfigCommand());
         commands.put("access", () -> new AccessCommand());
         commands.put("group", () -> new GroupCommand());
-        commands.put("health", () -> new AskCommands.Health());
-        commands.put("schema", () -> new LocalCommands.PrintSchema());
+        commands.put("health", () -> new HealthCommand());
+        commands.put("schema", () -> new SchemaCommand());
         commands.put("compare", () -> new CompareCommand());
         commands.put("import-rules", () -> new ImportRulesCommand());
         commands.put("demo", () -> ExtraCommand.named("demo"));
@@ -221,7 +240,7 @@ public final class Freno extends FrenoCommand {
     }
 
     @Override
-    int run() {
+    protected int run() {
         if (version) {
             out().println(BuildInfo.read());
             return FINE;
@@ -253,14 +272,7 @@ public final class Freno extends FrenoCommand {
               %1$s serve         runs that service
 
             %1$s help lists all commands.
-            """.formatted(name());
-    }
-
-    /**
-     * Returns the name by which freno was invoked, such as {@code ./freno}, so that suggested commands can be pasted.
-     */
-    public static String name() {
-        return System.getProperty("freno.command", "freno");
+            """.formatted(programName());
     }
 
     /**

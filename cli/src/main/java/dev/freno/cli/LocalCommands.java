@@ -1,7 +1,7 @@
 package dev.freno.cli;
 
+import dev.freno.cli.command.FrenoCommand;
 import dev.freno.server.BuildInfo;
-import dev.freno.server.group.mysql.Schema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,18 +18,16 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** The commands that need no running node: {@code version}, {@code completion}, {@code schema} and {@code man}. */
+/** The commands that describe freno itself: {@code version}, {@code completion} and {@code man}. */
 final class LocalCommands {
     private LocalCommands() {}
 
     @Command(description = "Print the version.")
     static final class Version extends FrenoCommand {
         @Override
-        int run() {
+        protected int run() {
             out().println(BuildInfo.read());
             return FINE;
         }
@@ -38,27 +36,9 @@ final class LocalCommands {
     @Command(description = {"Print the completion script for bash and zsh.", "source <(freno completion)"})
     static final class Completion extends FrenoCommand {
         @Override
-        int run() {
+        protected int run() {
             programOut().print(AutoComplete.bash("freno", Freno.commandLine()));
             return FINE;
-        }
-    }
-
-    @Command(description = {"Print the tables for a MySQL backend.", "freno schema | mysql --user=… freno_backend"})
-    static final class PrintSchema extends FrenoCommand {
-        @Option(
-                names = "--collation",
-                description = "Collation of names (default: ${DEFAULT-VALUE}, which compares every letter).")
-        private String collation = Schema.DEFAULT_COLLATION;
-
-        @Override
-        int run() {
-            try {
-                out().print(Schema.sql(collation));
-                return FINE;
-            } catch (IllegalArgumentException e) {
-                throw new ParameterException(spec.commandLine(), "--collation: " + e.getMessage(), e);
-            }
         }
     }
 
@@ -72,7 +52,7 @@ final class LocalCommands {
         private Path directory = Path.of("");
 
         @Override
-        int run() {
+        protected int run() {
             try {
                 Files.createDirectories(directory);
                 writeManPages(Freno.commandLine());

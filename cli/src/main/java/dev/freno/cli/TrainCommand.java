@@ -1,5 +1,6 @@
 package dev.freno.cli;
 
+import dev.freno.cli.log.LogLevels;
 import dev.freno.server.Features;
 import dev.freno.server.FrenoServer;
 import dev.freno.server.FrenoServer.StartException;

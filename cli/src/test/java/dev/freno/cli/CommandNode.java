@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * One node for all tests of commands in this JVM. Its store {@code main1} takes writes, {@code main2} refuses them, however busy the
  * machine is. Who has no token may only ask.
  */
-final class CommandNode {
+public final class CommandNode {
     private static @Nullable CommandNode shared;
 
     private final Path directory;
@@ -27,7 +27,7 @@ final class CommandNode {
     private final LocalNode server;
 
     /** What a command did. */
-    record Outcome(int exitCode, String out, String err) {}
+    public record Outcome(int exitCode, String out, String err) {}
 
     private CommandNode(String anonymous) throws IOException {
         directory = Files.createTempDirectory(SharedLab.cluster().directory(), "commands-");
@@ -116,7 +116,7 @@ final class CommandNode {
                 .toArray(String[]::new);
     }
 
-    static Outcome runWithoutServer(String... arguments) {
+    public static Outcome runWithoutServer(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = Freno.commandLine(arguments)

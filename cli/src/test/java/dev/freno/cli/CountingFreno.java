@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Answers checks by the name of the store, and notes which connection each came over. Thread-safe. */
-final class CountingFreno implements AutoCloseable {
+public final class CountingFreno implements AutoCloseable {
     private static final String NEAR = "\"Value\":0.99,\"Threshold\":1,\"AgeMillis\":20,\"Load\":0.99";
     private static final String NO_LEADER = "{\"StatusCode\":404,\"Message\":\"No leader\",\"Reason\":\"NO_LEADER\"}";
 
@@ -35,7 +35,7 @@ final class CountingFreno implements AutoCloseable {
     private final List<Question> questions = new CopyOnWriteArrayList<>();
 
     /** @param connection counts from 1 */
-    record Question(int connection, String path) {
+    public record Question(int connection, String path) {
         String store() {
             return path.replaceAll(".*/|[?].*", "");
         }
@@ -52,29 +52,29 @@ final class CountingFreno implements AutoCloseable {
         Thread.ofVirtual().start(this::accept);
     }
 
-    static CountingFreno keepingConnections() {
+    public static CountingFreno keepingConnections() {
         return new CountingFreno(Integer.MAX_VALUE, false);
     }
 
     /** Closes each connection after so many answers, without a word. */
-    static CountingFreno closingAfter(int answers) {
+    public static CountingFreno closingAfter(int answers) {
         return new CountingFreno(answers, false);
     }
 
     /** A balancer with a node behind the first connection that has lost its group, and a good one behind all others. */
-    static CountingFreno withLostNode() {
+    public static CountingFreno withLostNode() {
         return new CountingFreno(Integer.MAX_VALUE, true);
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + listener.getLocalPort();
     }
 
-    List<Question> questions() {
+    public List<Question> questions() {
         return questions;
     }
 
-    int connections() {
+    public int connections() {
         return connections.get();
     }
 

@@ -2,8 +2,9 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.freno.cli.Comparison.ComparedAnswer;
-import dev.freno.cli.Comparison.Level;
+import dev.freno.cli.migration.ComparisonSample;
+import dev.freno.cli.node.DatabaseService;
+import dev.freno.cli.node.GroupTables;
 import dev.freno.core.check.Reason;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.StoreKey;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import picocli.CommandLine;
 
 /**
  * The manual is the golden file: what the README and the pages in {@code docs} show as the output of a command is what
@@ -302,32 +302,8 @@ class DocumentedOutputTest {
                 .replace(directory + "/", "");
     }
 
-    private static ComparedAnswer measured(int status, double value) {
-        return new ComparedAnswer(status, new Level(value, 1), "", "");
-    }
-
-    /**
-     * For a minute, of which an app is throttled there all the time, and the lag rises six times, seen first by one of
-     * them.
-     */
     private String compare() {
-        Comparison any = new Comparison("freno-compare", "mysql/orders", false, false);
-        Comparison other = new Comparison("freno-compare", "mysql/users", false, false);
-        Comparison report = new Comparison("report", "mysql/orders", true, false);
-        for (int i = 0; i < 120; i++) {
-            Duration at = Duration.ofMillis(500L * i);
-            boolean isSeenThere = i % 20 == 10;
-            any.add(at, measured(200, 0.735), isSeenThere ? measured(429, 6.134) : measured(200, 0.735));
-            other.add(at, measured(429, 1.5), measured(429, 1.5));
-            report.add(at, measured(200, 0.053), new ComparedAnswer(417, null, "App denied", ""));
-        }
-        StringWriter out = new StringWriter();
-        CommandLine line = Freno.commandLine();
-        line.setOut(new PrintWriter(out, true));
-        line.parseArgs("compare", "--with", OLD);
-        CompareCommand command = line.getSubcommands().get("compare").getCommand();
-        command.show(List.of(any, other, report), Duration.ofMinutes(1), 3);
-        return out.toString();
+        return ComparisonSample.print(OLD);
     }
 
     private String importRules() {

@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  *
  * <p>What the original answers was written down from one that ran. Of this freno's answers there is what commands look at.
  */
-final class FakeFreno implements AutoCloseable {
+public final class FakeFreno implements AutoCloseable {
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -53,43 +53,43 @@ final class FakeFreno implements AutoCloseable {
     }
 
     /** One of the original's kind, which throttles an app by itself. */
-    static FakeFreno original() {
+    public static FakeFreno original() {
         return new FakeFreno("").says("/throttled-apps", """
                         {"abusing-app":{"ExpireAt":"2036-12-16T21:31:19.274290178Z","Ratio":1}}""");
     }
 
     /** One of ours. */
-    static FakeFreno ours() {
+    public static FakeFreno ours() {
         return new FakeFreno(",\"Forced\":false").says("/rules", "{\"Throttles\":[],\"SkippedHosts\":[]}");
     }
 
-    String url() {
+    public String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
     /** The commands that it was given: method, path and query. */
-    List<String> commands() {
+    public List<String> commands() {
         return commands;
     }
 
     /** What else it was asked: path and query. */
-    List<String> questions() {
+    public List<String> questions() {
         return questions;
     }
 
     /** With what it was asked as somebody: the values of the header. */
-    Set<String> logins() {
+    public Set<String> logins() {
         return logins;
     }
 
     /** Answers this path with status 200. */
-    FakeFreno says(String path, String json) {
+    public FakeFreno says(String path, String json) {
         answers.put(path, new Answer(200, JSON, json + "\n"));
         return this;
     }
 
     /** Before that, answers this path once with each of these bodies, and the status in it. */
-    FakeFreno saysFirst(String path, String... bodies) {
+    public FakeFreno saysFirst(String path, String... bodies) {
         Queue<Answer> queue = new ConcurrentLinkedQueue<>();
         for (String body : bodies) {
             queue.add(new Answer((int) Objects.requireNonNull(Fields.of(body)).number("StatusCode", 200), JSON, body));
@@ -99,7 +99,7 @@ final class FakeFreno implements AutoCloseable {
     }
 
     /** Answers checks of this app and store. */
-    FakeFreno checks(String app, String store, int status, double value, double threshold, String message) {
+    public FakeFreno checks(String app, String store, int status, double value, double threshold, String message) {
         answers.put("/check/" + app + "/" + store, new Answer(status, JSON, """
                 {"StatusCode":%d,"Value":%s,"Threshold":%s,"Message":"%s"}
                 """.formatted(
@@ -108,7 +108,7 @@ final class FakeFreno implements AutoCloseable {
     }
 
     /** Refuses commands about this app. */
-    FakeFreno refuses(String app, String message) {
+    public FakeFreno refuses(String app, String message) {
         answers.put(
                 "/throttle-app/" + app,
                 new Answer(400, JSON, "{\"StatusCode\":400,\"Message\":\"" + message + "\"}\n"));
@@ -116,7 +116,7 @@ final class FakeFreno implements AutoCloseable {
     }
 
     /** Refuses this question as long as nobody logs in. */
-    FakeFreno wantsLogin(String path) {
+    public FakeFreno wantsLogin(String path) {
         answers.put(
                 path,
                 new Answer(401, JSON, "{\"StatusCode\":401,\"Message\":\"log in as somebody who may observe\"}\n"));

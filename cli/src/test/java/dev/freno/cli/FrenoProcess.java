@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
  * The real command in a process of its own, with the JVM options that the launcher script gives it. Its output goes to
  * files. It ends with this JVM at the latest.
  */
-final class FrenoProcess implements AutoCloseable {
+public final class FrenoProcess implements AutoCloseable {
     /** Where the project is; tests run in the directory of their module. */
-    static final Path PROJECT =
+    public static final Path PROJECT =
             Path.of(System.getProperty("basedir", "."), "..").toAbsolutePath().normalize();
 
     private static final Duration LIMIT = Duration.ofMinutes(3);

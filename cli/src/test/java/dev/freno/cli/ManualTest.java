@@ -2,6 +2,7 @@ package dev.freno.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.freno.cli.request.NodeCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

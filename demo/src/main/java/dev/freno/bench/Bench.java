@@ -1,8 +1,8 @@
 package dev.freno.bench;
 
 import dev.freno.cli.Freno;
-import dev.freno.cli.HelpFlag;
-import dev.freno.cli.LogLevels;
+import dev.freno.cli.command.HelpFlag;
+import dev.freno.cli.log.LogLevels;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -1,7 +1,7 @@
 package dev.freno.bench;
 
 import dev.freno.cli.ExtraCommand;
-import dev.freno.cli.HelpFlag;
+import dev.freno.cli.command.HelpFlag;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,8 +1,8 @@
 package dev.freno.demo;
 
 import dev.freno.cli.ExtraCommand;
-import dev.freno.cli.HelpFlag;
-import dev.freno.cli.LogLevels;
+import dev.freno.cli.command.HelpFlag;
+import dev.freno.cli.log.LogLevels;
 import dev.freno.cli.terminal.Terminal;
 import java.io.IOException;
 import java.sql.SQLException;

@@ -1,0 +1,368 @@
+package dev.freno.cli.job;
+
+import dev.freno.cli.change.Change;
+import dev.freno.cli.change.ChangeRun;
+import dev.freno.cli.change.ScriptFile;
+import dev.freno.cli.command.FrenoCommand;
+import dev.freno.cli.command.Signals;
+import dev.freno.cli.log.LogLevels;
+import dev.freno.cli.login.DatabaseFlags;
+import dev.freno.cli.login.DatabaseUrl;
+import dev.freno.cli.login.ReplicaFlag;
+import dev.freno.cli.terminal.Terminal;
+import dev.freno.client.change.plan.Task;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        description = "Delete or update many rows in small chunks.",
+        customSynopsis = {
+            "${COMMAND-FULL-NAME} --database URL 'DELETE FROM … WHERE …'",
+            "       ${COMMAND-FULL-NAME} --database URL --file SCRIPT",
+            "       ${COMMAND-FULL-NAME} --database URL --delete-from TABLE --where CONDITION [--move-to TABLE]",
+            "       ${COMMAND-FULL-NAME} --database URL --update TABLE --set ASSIGNMENTS --where CONDITION"
+        },
+        sortOptions = false,
+        preprocessor = CommentArguments.class,
+        exitCodeList = {
+            "0:all is done, or --until or --run-time has stopped it",
+            "1:it failed; the message says whether anything was changed",
+            "2:wrong arguments",
+            "130:stopped by Ctrl-C; the same command continues"
+        })
+public final class ChangeCommand extends FrenoCommand {
+    private static final int INTERRUPTED = 130;
+    private static final Duration LEAST_LAG = Duration.ofMillis(20);
+
+    @Mixin
+    private DatabaseFlags database = new DatabaseFlags();
+
+    @Option(
+            names = "--file",
+            paramLabel = "SCRIPT",
+            description = "Run the statements of this file; - for standard input.")
+    private @Nullable String file;
+
+    @Option(
+            names = "--at-most",
+            paramLabel = "N",
+            description = "Change nothing if a statement matches more rows than this.")
+    private @Nullable Long atMost;
+
+    @Option(
+            names = "--children-first",
+            description = "Follow the foreign keys, even without ON DELETE CASCADE, and delete child rows in chunks.")
+    private boolean childrenFirst;
+
+    @Option(names = "--delete-from", paramLabel = "TABLE", description = "Delete rows from this table.")
+    private @Nullable String deleteFrom;
+
+    @Option(
+            names = "--move-to",
+            paramLabel = "TABLE",
+            description = "With --delete-from: copy the rows to this table first, by the names of the columns.")
+    private @Nullable String moveTo;
+
+    @Option(names = "--update", paramLabel = "TABLE", description = "Change rows of this table.")
+    private @Nullable String update;
+
+    @Option(
+            names = "--set",
+            paramLabel = "ASSIGNMENTS",
+            description = "What --update changes, for example \"state = 'old'\".")
+    private @Nullable String set;
+
+    @Option(names = "--where", paramLabel = "CONDITION", description = "Rows to delete or to change; true for all.")
+    private @Nullable String where;
+
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "The table of {chunk} (default: the one that the last statement changes).")
+    private @Nullable String table;
+
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Change one chunk and roll it back; show some of the rows, and estimate the time if possible.")
+    private boolean dryRun;
+
+    @Option(names = "--quiet", description = "Print nothing unless the job fails or is interrupted, as cron needs it.")
+    private boolean quiet;
+
+    @Option(names = "--json", description = "End with the result as JSON, and print all other lines to standard error.")
+    private boolean json;
+
+    @Option(names = "--until", paramLabel = "HH:MM", description = "Stop at this time of day.")
+    private @Nullable String until;
+
+    @Option(names = "--run-time", paramLabel = "TIME", description = "Stop after this time, such as 2h.")
+    private @Nullable Duration runTime;
+
+    @Option(
+            names = "--max-lag",
+            paramLabel = "TIME",
+            defaultValue = "1s",
+            description = "Wait while a replica is further behind than this (default: ${DEFAULT-VALUE}).")
+    private Duration maxLag = Duration.ofSeconds(1);
+
+    @Option(
+            names = "--replica",
+            paramLabel = "[USER@]HOST",
+            description =
+                    "Watch this replica; repeat it for each (default: freno finds them, except in group replication).")
+    private List<String> replicas = List.of();
+
+    @Option(names = "--ignore-replicas", description = "Watch no replicas.")
+    private boolean ignoreReplicas;
+
+    @Option(
+            names = "--ignore",
+            paramLabel = "NAME",
+            description = "Do not wait for the replica or replication slot of this name, for example slot.cdc.")
+    private List<String> ignored = List.of();
+
+    @Option(
+            names = "--chunk-time",
+            paramLabel = "TIME",
+            defaultValue = "50ms",
+            description = "How long a chunk should take (default: ${DEFAULT-VALUE}).")
+    private Duration chunkTime = Duration.ofMillis(50);
+
+    @Option(
+            names = "--max-busy",
+            paramLabel = "N",
+            description = "Wait while more sessions of the primary are at work than this.")
+    private @Nullable Double maxBusy;
+
+    @Option(
+            names = "--gentle",
+            description =
+                    "After each chunk, rest as long as it took, at most --chunk-time, to spare the users of the primary.")
+    private boolean gentle;
+
+    @Option(
+            names = "--lock-timeout",
+            paramLabel = "TIME",
+            defaultValue = "500ms",
+            description =
+                    "Give way if a chunk waits longer for a lock (default: ${DEFAULT-VALUE}; MySQL and MariaDB wait at least 1s).")
+    private Duration lockTimeout = Duration.ofMillis(500);
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Name under which the job continues after a stop (default: made from the work).")
+    private @Nullable String name;
+
+    @Option(
+            names = "--freno",
+            paramLabel = "URL",
+            description = "Ask this freno service instead of watching the replicas.")
+    private @Nullable String service;
+
+    @Option(names = "--store", paramLabel = "STORE", description = "Store to ask about there, for example main1.")
+    private @Nullable String store;
+
+    @Option(
+            names = "--app",
+            paramLabel = "APP",
+            defaultValue = "change",
+            description = "Name of the job there (default: ${DEFAULT-VALUE}).")
+    private String app = "change";
+
+    @Parameters(
+            paramLabel = "STATEMENT",
+            description = "DELETE, UPDATE, INSERT … SELECT or SET, to run one after the other; - for standard input.")
+    private List<String> statements = List.of();
+
+    @Override
+    protected int run() throws IOException {
+        Change change;
+        DatabaseUrl url;
+        try {
+            url = ReplicaFlag.addAccounts(database.url(), replicas);
+            ReplicaFlag.passwordWarning(replicas, url.kind()).ifPresent(this::tell);
+            change = buildChange(url);
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
+        }
+        LogLevels.quiet();
+        try (Terminal terminal = openTerminal()) {
+            ChangeRun run = new ChangeRun(
+                    change,
+                    url,
+                    processUptime(),
+                    dryRun,
+                    new ChangeRun.Output(
+                            terminal,
+                            quiet,
+                            work -> AdvisedCommand.of(spec.commandLine().getParseResult(), work)));
+            try {
+                run.logIn(); // until then, Ctrl-C ends the process as usual, even while it asks for the password
+                AtomicBoolean isInterrupted = stopOnSignals(run);
+                return !run.run() && isInterrupted.get() ? INTERRUPTED : FINE;
+            } finally {
+                if (json) {
+                    programOut().print(run.json());
+                }
+            }
+        }
+    }
+
+    private Terminal openTerminal() {
+        return json
+                ? new Terminal(System.err, false, false, Optional::empty)
+                : Terminal.standard(quiet, System.getenv());
+    }
+
+    /**
+     * Stops the job on SIGINT or SIGTERM, and returns a flag that the signal sets. A second signal exits the process,
+     * in case the database hangs.
+     */
+    private static AtomicBoolean stopOnSignals(ChangeRun run) {
+        AtomicBoolean isInterrupted = new AtomicBoolean();
+        for (String signal : List.of("INT", "TERM")) {
+            Signals.handle(signal, () -> {
+                if (isInterrupted.getAndSet(true)) {
+                    System.exit(INTERRUPTED);
+                }
+                run.stop();
+            });
+        }
+        return isInterrupted;
+    }
+
+    private Change buildChange(DatabaseUrl url) {
+        DatabaseUrl.Kind kind = url.kind();
+        Task task = buildTask();
+        if (kind == DatabaseUrl.Kind.MYSQL && maxLag.compareTo(LEAST_LAG) < 0) {
+            throw new IllegalArgumentException(
+                    "--max-lag: on MySQL and MariaDB, freno cannot measure less than " + LEAST_LAG.toMillis() + "ms");
+        }
+        if (atMost != null && atMost < 0) {
+            throw new IllegalArgumentException("--at-most is a number of rows, and cannot be negative");
+        }
+        if (maxBusy != null && !(maxBusy > 0 && maxBusy < Double.POSITIVE_INFINITY)) {
+            throw new IllegalArgumentException("--max-busy must be above 0, for example 8");
+        }
+        List<String> unused = (service == null
+                        ? Stream.of("--store")
+                        : Stream.of("--max-lag", "--max-busy", "--replica", "--ignore-replicas", "--ignore"))
+                .filter(spec.commandLine().getParseResult()::hasMatchedOption)
+                .toList();
+        if (!unused.isEmpty()) {
+            throw new IllegalArgumentException(String.join(", ", unused)
+                    + (service == null
+                            ? ": only with --freno, the address of the service to ask"
+                            : ": not with --freno, whose configuration decides that"));
+        }
+        if (service != null && store == null) {
+            throw new IllegalArgumentException("--store is missing: which store does the job write to?");
+        }
+        Change.Guard guard = new Change.Guard(
+                service,
+                store == null ? "" : store.contains("/") ? store : kind.store() + "/" + store,
+                app,
+                maxLag,
+                replicas.stream().map(host -> ReplicaFlag.server(host, kind)).toList(),
+                ignoreReplicas,
+                ignored,
+                maxBusy);
+        return new Change(
+                task,
+                name == null ? "" : name,
+                guard,
+                new Change.Pace(chunkTime, lockTimeout, runTimeLimit(), gentle, childrenFirst),
+                atMost);
+    }
+
+    private Task buildTask() {
+        if (deleteFrom == null && update == null) {
+            if (statements.isEmpty() && file == null) {
+                throw new IllegalArgumentException(
+                        "say what to do: a statement such as \"DELETE FROM … WHERE …\", or" + " --file SCRIPT");
+            }
+            if (where != null || set != null || moveTo != null) {
+                throw new IllegalArgumentException(
+                        "--where, --set and --move-to are only for --delete-from and --update");
+            }
+            return new Task.Statements(table, readScript());
+        }
+        String changed = deleteFrom == null ? update : deleteFrom;
+        if (!statements.isEmpty() || file != null || table != null || (deleteFrom != null && update != null)) {
+            throw new IllegalArgumentException(
+                    "use one of --delete-from, --update and a statement; --table is only for that");
+        }
+        if (where == null) {
+            throw new IllegalArgumentException("--where is missing: which rows of " + changed + " are to be "
+                    + (update == null ? "deleted" : "changed") + "? --where true means all of them");
+        }
+        if (deleteFrom != null) {
+            if (set != null) {
+                throw new IllegalArgumentException("--set is only for --update");
+            }
+            return new Task.Delete(deleteFrom, where, moveTo);
+        }
+        if (set == null || moveTo != null) {
+            throw new IllegalArgumentException(
+                    set == null
+                            ? "--set is missing: what is to change, for example --set \"state = 'old'\"?"
+                            : "--move-to is only for --delete-from");
+        }
+        return new Task.Update(String.valueOf(update), set, where);
+    }
+
+    private List<String> readScript() {
+        boolean readsInput = statements.contains(ScriptFile.STANDARD_INPUT);
+        if ((file != null && !statements.isEmpty()) || (readsInput && statements.size() > 1)) {
+            throw new IllegalArgumentException("give either one script, with --file or -, or statements as arguments");
+        }
+        if (file != null || readsInput) {
+            return List.of(ScriptFile.read(file == null ? ScriptFile.STANDARD_INPUT : file, System.in));
+        }
+        for (String statement : statements) {
+            if (statement.matches("\\S+\\.sql")) {
+                throw new IllegalArgumentException("to run the script " + statement + ", write --file before it");
+            }
+        }
+        return statements;
+    }
+
+    /**
+     * Returns the time since the command was started, from the JVM's uptime. The process start time has only whole
+     * seconds.
+     */
+    private static Duration processUptime() {
+        return Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime());
+    }
+
+    private @Nullable Duration runTimeLimit() {
+        if (until == null) {
+            return runTime;
+        }
+        try {
+            ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+            ZonedDateTime end = now.with(LocalTime.parse(until));
+            Duration left = Duration.between(now, end.isAfter(now) ? end : end.plusDays(1));
+            return runTime == null || left.compareTo(runTime) < 0 ? left : runTime;
+        } catch (DateTimeParseException wrong) {
+            throw new IllegalArgumentException("--until: '" + until + "' is no time such as 06:00", wrong);
+        }
+    }
+}

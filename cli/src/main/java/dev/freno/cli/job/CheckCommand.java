@@ -1,0 +1,40 @@
+package dev.freno.cli.job;
+
+import dev.freno.cli.request.JobFlags;
+import dev.freno.cli.request.NodeClient.NodeAnswer;
+import dev.freno.cli.request.NodeCommand.Request;
+import dev.freno.cli.request.NodeRequest;
+import dev.freno.server.net.Fields;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code freno check}: sends one check to a node, and exits with 0 only if the app may write. */
+@Command(
+        description = "Ask once whether an app may write to a store now.",
+        customSynopsis = "${COMMAND-FULL-NAME} -a APP -s STORE [OPTIONS]",
+        exitCodeList = {
+            "0:it may write",
+            "1:it must wait",
+            "2:wrong arguments, or a login is missing",
+            "3:no node answers, so it must wait"
+        })
+public final class CheckCommand extends Request {
+    @Mixin
+    private JobFlags job = new JobFlags();
+
+    @Override
+    protected NodeRequest target() {
+        return job.target("/check");
+    }
+
+    @Override
+    protected boolean hasPrintableResult(NodeAnswer answer) {
+        return answer.fields().has("Reason");
+    }
+
+    @Override
+    protected void show(Fields answer, PrintWriter out) {
+        out.println(job.describeAnswer(answer));
+    }
+}

@@ -1,0 +1,89 @@
+package dev.freno.cli.job;
+
+import dev.freno.cli.command.Signals;
+import dev.freno.cli.request.NodeClient;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        description = {
+            "Run a command as soon as an app may write to a store.",
+            "freno run --app archiver --store main1 --pause -- pt-archiver …"
+        },
+        customSynopsis = "${COMMAND-FULL-NAME} -a APP -s STORE [OPTIONS] -- COMMAND [ARG...]",
+        exitCodeList = {
+            "1:it was not started: the app still must wait, or there is no such store",
+            "2:wrong arguments, or a login is missing",
+            "3:it was not started: no node answers",
+            "126:the command cannot be run",
+            "other:the exit code of the command"
+        })
+public final class RunCommand extends JobCommand {
+    private static final int CANNOT_RUN = 126;
+    private static final Duration INTERVAL = Duration.ofMillis(250);
+    private static final Duration PAUSED_CHECK_WAIT = Duration.ofSeconds(1);
+
+    @Option(
+            names = "--for",
+            paramLabel = "TIME",
+            description = "Give up waiting after this time, for example 10m (default: never).")
+    private @Nullable Duration limit;
+
+    @Option(
+            names = "--pause",
+            description =
+                    "Also pause the running command while the app must wait. It keeps its locks: use this for commands"
+                            + " with short transactions.")
+    private boolean pause;
+
+    @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The command and its arguments.")
+    private List<String> command = List.of();
+
+    @Override
+    protected int run(NodeClient node) throws InterruptedException {
+        int outcome = awaitPermission(node, limit);
+        if (outcome != FINE) {
+            return outcome;
+        }
+        try (HeldProcess process = HeldProcess.start(command)) {
+            forwardSignals(process);
+            while (!process.awaitEnd(INTERVAL)) {
+                if (pause && ask(node, Duration.ZERO) != FINE) {
+                    process.hold();
+                    while (process.isHeld() && awaitPermission(node, PAUSED_CHECK_WAIT) != FINE) {
+                        process.awaitEnd(INTERVAL);
+                    }
+                    process.release();
+                }
+            }
+            return process.exitCode();
+        } catch (IOException e) {
+            return failed(CANNOT_RUN, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Forwards SIGTERM, SIGHUP and SIGINT to the child process. A terminal itself sends Ctrl-C to both processes, and
+     * resumes both after Ctrl-Z.
+     */
+    private static void forwardSignals(HeldProcess process) {
+        Signals.handle("TERM", () -> process.end("TERM"));
+        Signals.handle("HUP", () -> process.end("HUP"));
+        Signals.handle("INT", hasTerminal() ? process::interruptedByTerminal : process::interrupt);
+        Signals.handle("CONT", process::holdAgain);
+    }
+
+    private static boolean hasTerminal() {
+        try (FileInputStream terminal = new FileInputStream("/dev/tty")) {
+            return terminal.getFD().valid();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

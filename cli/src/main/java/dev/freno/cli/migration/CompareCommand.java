@@ -1,0 +1,279 @@
+package dev.freno.cli.migration;
+
+import dev.freno.cli.command.Signals;
+import dev.freno.cli.request.NodeClient;
+import dev.freno.cli.request.NodeCommand;
+import dev.freno.cli.request.ServerFlags;
+import dev.freno.cli.terminal.Table;
+import dev.freno.cli.terminal.Terminal;
+import dev.freno.cli.terminal.Words;
+import dev.freno.core.rules.AppName;
+import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonWriter;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        description = {
+            "Compare the answers of two nodes for a while.",
+            "The other node can be one of the original freno, written in Go, or of another version. Ctrl-C ends it early."
+        },
+        customSynopsis = "${COMMAND-FULL-NAME} --with URL [OPTIONS]",
+        exitCodeList = {
+            "0:the answers are the same, except for moments",
+            "1:the answers differ",
+            "2:wrong arguments, or a login is missing",
+            "3:one node does not answer"
+        })
+public final class CompareCommand extends NodeCommand {
+    /** The app name for checks that no app-specific throttle should match. */
+    private static final String ANY_APP = "freno-compare";
+
+    /** The maximum number of recently seen apps for which the two nodes' throttles are compared. */
+    private static final int MAX_APPS = 50;
+
+    @Option(
+            names = "--with",
+            paramLabel = "URL",
+            required = true,
+            description = "The other node, for example http://old:8087. Of the original freno, name the leader.")
+    private String with = "";
+
+    @Option(
+            names = {"-a", "--app"},
+            paramLabel = "APP",
+            split = ",",
+            description =
+                    "Ask as these apps (default: one without rules, and on the first store up to 50 that asked the other node in the last hour).")
+    private List<String> apps = List.of();
+
+    @Option(
+            names = {"-s", "--store"},
+            paramLabel = "STORE",
+            split = ",",
+            description = "Ask about these stores (default: all of both nodes).")
+    private List<String> stores = List.of();
+
+    @Option(names = "--for", paramLabel = "TIME", description = "How long (default: 1m).")
+    private Duration time = Duration.ofMinutes(1);
+
+    @Option(names = "--every", paramLabel = "TIME", description = "How often (default: 500ms).")
+    private Duration interval = Duration.ofMillis(500);
+
+    @Option(names = "--json", order = 50, description = "Print JSON.")
+    private boolean json;
+
+    private volatile boolean isStopped;
+
+    @Override
+    protected int run(NodeClient node) throws IOException, InterruptedException {
+        NodeClient other = otherNode("--with", with);
+        Fields group = groupOf(other, "--with");
+        boolean isOriginal = RulePlan.isOriginal(group);
+        if (isOriginal && !group.text("State").equals("Leader")) {
+            String leader = group.text("Leader");
+            return failed(
+                    MISUSED,
+                    ServerFlags.withoutLogin(with) + " does not lead its group, and refuses all checks for that. "
+                            + (leader.isEmpty() ? "Nobody leads it now" : leader + " leads it"));
+        }
+        List<ListedRule> there = ListedRule.of(other, isOriginal);
+        List<ListedRule> here = ListedRule.of(node, false);
+        List<ListedRule> rules = new ArrayList<>(here);
+        rules.addAll(there);
+        List<Comparison> comparisons = planComparisons(node, other, rules);
+        if (comparisons.isEmpty()) {
+            return failed(FAILED, "neither of them has a store");
+        }
+        int differentRules = (int) new RulePlan(isOriginal, false, Instant.now().toEpochMilli())
+                .steps(there, here).stream().filter(RulePlan.Step::isDifference).count();
+        Duration took = compare(node, other, comparisons);
+        List<Comparison> asked =
+                comparisons.stream().filter(Comparison::wasAsked).toList();
+        boolean isSame = differentRules == 0 && asked.stream().noneMatch(Comparison::isLasting);
+        if (json) {
+            programOut().println(toJson(asked, took, differentRules, isSame));
+        } else {
+            show(asked, took, differentRules);
+        }
+        return isSame ? FINE : FAILED;
+    }
+
+    @Override
+    protected String advice() {
+        return ". --with and --server name the two";
+    }
+
+    /**
+     * Returns one comparison for each pair of app and store. Without {@code --app}, each store is checked with a
+     * neutral app name, and the first store also with each recent app of the other node, to reveal differing throttles.
+     */
+    private List<Comparison> planComparisons(NodeClient node, NodeClient other, List<ListedRule> rules)
+            throws IOException {
+        List<String> asked = stores;
+        if (asked.isEmpty()) {
+            // Use the stores of both nodes, so that a store which one node lacks shows up as a difference.
+            TreeSet<String> storeNames =
+                    new TreeSet<>(node.read("/aggregated-metrics").keySet());
+            storeNames.addAll(other.read("/aggregated-metrics").keySet());
+            // Keep type/store, and drop the additional metrics, which are listed as type/store/metric.
+            asked = storeNames.stream()
+                    .filter(name -> name.indexOf('/') == name.lastIndexOf('/'))
+                    .toList();
+        }
+        List<Comparison> comparisons = new ArrayList<>();
+        for (String app : apps.isEmpty() ? List.of(ANY_APP) : apps) {
+            for (String store : asked) {
+                comparisons.add(new Comparison(app, store, false, isPartlyThrottled(app, rules)));
+            }
+        }
+        if (apps.isEmpty() && !asked.isEmpty()) {
+            String store = asked.getFirst();
+            other.read("/recent-apps/60").keySet().stream()
+                    .map(key -> key.substring(0, Math.max(0, key.indexOf('/'))))
+                    .filter(app -> !app.isEmpty() && !app.equals(ANY_APP))
+                    .filter(app -> !AppName.isInternal(app) && !isPartlyThrottled(app, rules))
+                    .distinct()
+                    .sorted()
+                    .limit(MAX_APPS)
+                    .forEach(app -> comparisons.add(new Comparison(app, store, true, false)));
+        }
+        return comparisons;
+    }
+
+    private static boolean isPartlyThrottled(String app, List<ListedRule> rules) {
+        return rules.stream().anyMatch(rule -> rule.partlyThrottles(app));
+    }
+
+    /**
+     * Repeats all checks on both nodes until {@code --for} expires or the user presses Ctrl-C. Returns the elapsed
+     * time.
+     */
+    private Duration compare(NodeClient node, NodeClient other, List<Comparison> comparisons)
+            throws InterruptedException {
+        Signals.handle("INT", () -> isStopped = true);
+        long start = System.nanoTime();
+        Duration now = Duration.ZERO;
+        try (Terminal terminal = Terminal.standard(json, System.getenv());
+                ExecutorService second = Executors.newSingleThreadExecutor()) {
+            do {
+                Duration next = now.plus(interval);
+                for (Comparison comparison : comparisons) {
+                    if (!isStopped) {
+                        comparison.ask(node, other, second, elapsedSince(start));
+                    }
+                }
+                long different =
+                        comparisons.stream().filter(Comparison::isDifferent).count();
+                terminal.redraw(List.of(now.toSeconds() + " s of " + Words.span(time.toMillis()) + ": "
+                        + Words.counted(comparisons.size(), "check", "checks") + ", "
+                        + (different == 0 ? "no difference yet" : different + " answered differently so far")));
+                TimeUnit.NANOSECONDS.sleep(next.minus(elapsedSince(start)).toNanos());
+                now = elapsedSince(start);
+            } while (!isStopped && now.compareTo(time) < 0);
+        }
+        return now;
+    }
+
+    private static Duration elapsedSince(long startNanos) {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    void show(List<Comparison> asked, Duration took, int differentRules) {
+        List<Comparison> lasting = asked.stream().filter(Comparison::isLasting).toList();
+        List<Comparison> momentary = asked.stream()
+                .filter(comparison -> comparison.isDifferent() && !comparison.isLasting())
+                .toList();
+        String answers = lasting.isEmpty()
+                ? "the same answers" + (momentary.isEmpty() ? "" : ", but for moments")
+                : lasting.size() + " of them " + (lasting.size() == 1 ? "is" : "are") + " answered differently";
+        out().println(Words.counted(asked.size(), "check", "checks") + " for " + Words.span(took.toMillis()) + ": "
+                + answers + "."
+                + (asked.stream().anyMatch(comparison -> comparison.wasBehind)
+                        ? ""
+                        : " No store was behind: compare them while one is, too."));
+        if (!lasting.isEmpty()) {
+            out().println();
+            printDifferences(lasting, "DIFFERED FOR", "WHY");
+        }
+        if (!momentary.isEmpty()) {
+            out().println();
+            out().println("For moments, because one saw it before the other:");
+            printDifferences(momentary, "AT MOST FOR", "HOW OFTEN");
+        }
+        if (differentRules > 0) {
+            out().println();
+            out().println(Words.counted(differentRules, "rule differs", "rules differ")
+                    + ": 'freno import-rules --from " + ServerFlags.withoutLogin(with) + " --dry-run' shows more.");
+        }
+    }
+
+    private void printDifferences(List<Comparison> comparisons, String length, String last) {
+        Table table = new Table("STORE", "APP", "HERE", "THERE", length, last);
+        for (Comparison comparison : comparisons) {
+            Comparison.DifferencePeriods differences = comparison.differences();
+            Comparison.Difference example = Objects.requireNonNull(differences.example);
+            table.add(
+                    comparison.store,
+                    comparison.app.equals(ANY_APP) ? "any" : comparison.app,
+                    formatAnswer(example.here()),
+                    formatAnswer(example.there()),
+                    Words.tenths(differences.longest.toMillis() / 1000.0) + " s",
+                    comparison.isLasting() ? example.why() : "" + differences.count);
+        }
+        table.print(out());
+    }
+
+    private static String formatAnswer(Comparison.ComparedAnswer answer) {
+        Comparison.Level level = answer.level();
+        return (answer.status() == 0 ? "–" : "" + answer.status())
+                + (level == null ? "" : "  " + Words.number(level.value()) + " of " + Words.number(level.threshold()));
+    }
+
+    private static String toJson(List<Comparison> asked, Duration took, int differentRules, boolean isSame) {
+        JsonWriter json = JsonWriter.object()
+                .put("Same", isSame)
+                .put("Seconds", took.toMillis() / 1000.0)
+                .put("Checks", asked.size())
+                .openArray("Differences");
+        for (Comparison comparison : asked) {
+            Comparison.DifferencePeriods differences = comparison.differences();
+            Comparison.Difference example = differences.example;
+            if (example != null) {
+                json.openObject()
+                        .put("Store", comparison.store)
+                        .put("App", comparison.app)
+                        .put("Lasting", comparison.isLasting())
+                        .put("LongestSeconds", differences.longest.toMillis() / 1000.0)
+                        .put("Times", differences.count)
+                        .put("Why", example.why());
+                putAnswer(json.openObject("Here"), example.here());
+                putAnswer(json.openObject("There"), example.there());
+                json.closeObject();
+            }
+        }
+        return json.closeArray()
+                .put("DifferentRules", differentRules)
+                .closeObject()
+                .text();
+    }
+
+    private static void putAnswer(JsonWriter json, Comparison.ComparedAnswer answer) {
+        Comparison.Level level = answer.level();
+        json.put("StatusCode", answer.status())
+                .putKnown("Value", level == null ? null : level.value())
+                .putKnown("Threshold", level == null ? null : level.threshold())
+                .put("Message", answer.message())
+                .closeObject();
+    }
+}

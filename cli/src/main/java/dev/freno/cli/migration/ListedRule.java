@@ -1,0 +1,107 @@
+package dev.freno.cli.migration;
+
+import dev.freno.cli.request.NodeClient;
+import dev.freno.core.rules.AppName;
+import dev.freno.server.net.Fields;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A throttle or a skipped host, as a node lists it. Immutable.
+ *
+ * @param isHost true for a skipped host, false for a throttled app
+ * @param store the store to which the throttle is limited; null for all stores
+ * @param ratio the share of checks that is refused
+ * @param endMillis the expiry in epoch milliseconds, {@link #PERMANENT} or {@link #UNREADABLE}
+ * @param reason the operator's reason; empty if none was given
+ * @param isOfAlert whether an alert, and not an operator, created the throttle
+ */
+record ListedRule(
+        boolean isHost,
+        String name,
+        @Nullable String store,
+        double ratio,
+        long endMillis,
+        String reason,
+        boolean isOfAlert) {
+    static final long PERMANENT = 0;
+    static final long UNREADABLE = -1;
+
+    /** The default throttle ratio, at which every check is refused. */
+    private static final double FULL_RATIO = 1;
+
+    /** Fetches a node's throttles, followed by its skipped hosts. */
+    static List<ListedRule> of(NodeClient node, boolean isOriginal) throws IOException {
+        List<ListedRule> rules = new ArrayList<>();
+        if (!isOriginal) {
+            // Use /rules: /throttled-apps shows only one throttle per app and store, so that an alert's throttle would
+            // hide an operator's.
+            Fields listed = node.read("/rules");
+            listed.all("Throttles")
+                    .forEach(rule -> rules.add(
+                            of(false, rule.text("App"), rule.has("Store") ? rule.text("Store") : null, rule)));
+            listed.all("SkippedHosts").forEach(rule -> rules.add(of(true, rule.text("Host"), null, rule)));
+            return rules;
+        }
+        Fields throttles = node.read("/throttled-apps");
+        for (String key : new TreeSet<>(throttles.keySet())) {
+            String[] names = key.split("/", 2);
+            rules.add(of(false, names[0], names.length == 1 ? null : names[1], throttles.fields(key)));
+        }
+        Fields hosts = node.read("/skipped-hosts");
+        for (String host : new TreeSet<>(hosts.keySet())) {
+            rules.add(new ListedRule(true, host, null, FULL_RATIO, parseExpiry(hosts.text(host)), "", false));
+        }
+        return rules;
+    }
+
+    private static ListedRule of(boolean isHost, String name, @Nullable String store, Fields rule) {
+        long end = parseExpiry(rule.text("ExpireAt"));
+        return new ListedRule(
+                isHost, name, store, rule.number("Ratio", FULL_RATIO), end, rule.text("Reason"), rule.has("Alert"));
+    }
+
+    /** Parses a rule's expiry time. The original freno writes local time with an offset, and year 1 for "never". */
+    private static long parseExpiry(String end) {
+        try {
+            OffsetDateTime time = OffsetDateTime.parse(end);
+            return time.getYear() <= 1
+                    ? PERMANENT
+                    : Math.max(1, time.toInstant().toEpochMilli());
+        } catch (DateTimeException e) {
+            return UNREADABLE;
+        }
+    }
+
+    boolean isPermanent() {
+        return endMillis == PERMANENT;
+    }
+
+    /**
+     * Whether this throttle refuses a random share of the app's checks. A throttle on {@code batch} also covers
+     * {@code batch:archive}.
+     */
+    boolean partlyThrottles(String app) {
+        String rule = AppName.folded(name);
+        return !isHost
+                && ratio > 0
+                && ratio < FULL_RATIO
+                && (rule.equals(AppName.ALL) || (AppName.folded(app) + ":").startsWith(rule + ":"));
+    }
+
+    /**
+     * Returns the rule's identity: the host, or the app and store. Setting a rule replaces an earlier one with the same
+     * key.
+     */
+    String key() {
+        return isHost
+                ? "host " + name.toLowerCase(Locale.ROOT)
+                : "app " + AppName.folded(name) + (store == null ? "" : "/" + store);
+    }
+}

@@ -1,0 +1,323 @@
+package dev.freno.cli.node;
+
+import dev.freno.cli.command.CommandGroup;
+import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.HelpFlag;
+import dev.freno.cli.terminal.Table;
+import dev.freno.server.access.AccessFile;
+import dev.freno.server.access.Credentials;
+import dev.freno.server.config.AccessLevel;
+import dev.freno.server.config.AccessSettings;
+import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.ConfigLoader.ConfigSources;
+import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.NodeConfig;
+import java.io.ByteArrayOutputStream;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code freno access}: edits and lists the users and tokens in the file that {@code AccessFile} names. */
+@Command(
+        description = "Manage logins: people with passwords, programs with tokens.",
+        synopsisSubcommandLabel = "COMMAND")
+public final class AccessCommand extends CommandGroup {
+    private static final String LEVELS =
+            "ask, observe, operate or administer; each includes those before it (default: ${DEFAULT-VALUE}).";
+
+    private static final String NAME = "Name of your choice.";
+
+    /** Parses {@code --level}, which takes the same access level names as a configuration file. */
+    static final class AccessLevelConverter implements ITypeConverter<AccessLevel> {
+        @Override
+        public AccessLevel convert(String text) {
+            try {
+                return AccessLevel.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw new CommandLine.TypeConversionException(e.getMessage());
+            }
+        }
+    }
+
+    /**
+     * The flags that select the access file: {@code --file}, or the configuration whose {@code AccessFile} names it.
+     */
+    static final class AccessFileFlags {
+        @Option(
+                names = "--file",
+                paramLabel = "FILE",
+                description = "File with users and tokens (default: the AccessFile of the configuration).")
+        private @Nullable Path file;
+
+        @Option(
+                names = {"-config", "--config"},
+                paramLabel = "FILE",
+                description = "Configuration file of the node (default: those that serve reads).")
+        private @Nullable Path config;
+
+        /**
+         * Returns the node's configuration files, or the access file of {@code --file} to be read as a configuration.
+         */
+        private ConfigSources sources() {
+            return Configurations.sources(file == null ? config : file);
+        }
+
+        private Path path() throws IOException {
+            Path named = file == null ? ConfigLoader.accessFile(sources(), Configurations.variables()) : file;
+            if (named != null) {
+                return named.toAbsolutePath();
+            }
+            Path beside = sources().files().stream()
+                    .filter(Files::exists)
+                    .reduce((earlier, later) -> later)
+                    .orElse(ConfigSources.USUAL.files().getFirst());
+            throw new IOException("the configuration names no AccessFile. Add this line to it:\n  \"AccessFile\": \""
+                    + beside.toAbsolutePath().resolveSibling("freno.access.json") + "\",\nor name a file by --file.");
+        }
+
+        /** Returns the logins in the access file, plus those in the node's configuration if it refers to that file. */
+        private AccessSettings logins() throws IOException {
+            ConfigSources node = Configurations.sources(config);
+            Path named = ConfigLoader.accessFile(node, Configurations.variables());
+            boolean isOfNode = file == null
+                    || (named != null
+                            && named.toFile()
+                                    .getCanonicalFile()
+                                    .equals(file.toFile().getCanonicalFile()));
+            return ConfigLoader.access(isOfNode ? node : sources(), Configurations.variables());
+        }
+    }
+
+    /** An edit of the access file, which returns a sentence that describes the result to the user. */
+    private interface AccessFileEdit {
+        String of(AccessFile file) throws IOException;
+    }
+
+    /** Rejects a name that another kind of login uses: a node does not start if a name is both a user and a token. */
+    private static void requireUnusedName(String kind, Map<String, ?> logins, String name) throws IOException {
+        if (logins.containsKey(name)) {
+            throw new IOException("there is a " + kind + " called '" + name
+                    + "': nothing has changed. Use another name, or" + " first remove the " + kind);
+        }
+    }
+
+    private int editAccessFile(String name, AccessFileFlags flags, AccessFileEdit change) throws InterruptedException {
+        if (!name.matches("[^:\\p{Cc}\\p{Zl}\\p{Zp}]{1,128}") || name.isBlank()) {
+            CommandLine called = spec.commandLine()
+                    .getParseResult()
+                    .subcommand()
+                    .commandSpec()
+                    .commandLine();
+            throw new ParameterException(called, "'" + name + "' is no name: 1 to 128 characters, no colon among them");
+        }
+        return call(() -> {
+            try {
+                Path path = flags.path();
+                boolean isNew = !Files.exists(path);
+                AccessFile file = AccessFile.read(path);
+                String done = change.of(file);
+                file.write();
+                tell(done);
+                tell("Written to " + path + ".\nA node that has it as its AccessFile goes by it within seconds.");
+                if (isNew) {
+                    tell(letNodeRead(path, flags));
+                }
+                return FINE;
+            } catch (FileSystemException e) {
+                // The message of a FileSystemException can be a bare path, so include the exception's type.
+                throw new IOException("the file with users and tokens cannot be changed: " + e, e);
+            } catch (IllegalArgumentException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        });
+    }
+
+    /**
+     * Makes a new access file readable for the node's Unix group, if root runs the command and the node's user is
+     * known. Returns a message with the result, or with the shell commands that root must run.
+     */
+    private static String letNodeRead(Path path, AccessFileFlags flags) {
+        String only = "Only " + System.getProperty("user.name") + " can read it. ";
+        ConfigSources sources = Configurations.sources(flags.config);
+        ServiceUser node = ServiceUser.of(
+                sources, ConfigLoader.local(sources, Configurations.variables()).dataDirectory());
+        if (node == null || !node.isAnother()) {
+            return only + "If the node runs as somebody else, as root: " + ServiceUser.letRead("THEIR-GROUP", path);
+        }
+        if (ServiceUser.isRoot() && node.letRead(path)) {
+            return "Its group is " + node.group().getName() + ", so that the node can read it.";
+        }
+        return only + "The node runs as " + node.user().getName() + ", so as root: "
+                + ServiceUser.letRead(node.group().getName(), path);
+    }
+
+    @Command(
+            name = "add-user",
+            description = {
+                "Add a user, or change the password and level of one.",
+                "The terminal asks for the password. Without a terminal, it is the first line of standard input."
+            })
+    int addUser(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Option(
+                            names = "--level",
+                            paramLabel = "LEVEL",
+                            converter = AccessLevelConverter.class,
+                            defaultValue = "operate",
+                            description = LEVELS)
+                    AccessLevel level,
+            @Mixin AccessFileFlags flags,
+            @Mixin HelpFlag helpFlag)
+            throws InterruptedException {
+        return editAccessFile(name, flags, file -> {
+            requireUnusedName("token", flags.logins().tokens(), name);
+            char[] password = readPassword(name);
+            if (password.length == 0) {
+                throw new IOException("the password is empty: nothing has changed");
+            }
+            file.putUser(name, Credentials.hashPassword(password), level);
+            return name + " may " + level.text() + ".";
+        });
+    }
+
+    /**
+     * Prompts twice for a password on a terminal, or else reads the first line of standard input. In JDK 25,
+     * {@code System.console()} is null without a terminal.
+     */
+    @SuppressWarnings("SystemConsoleNull")
+    private static char[] readPassword(String name) throws IOException {
+        Console console = System.console();
+        if (console == null || !console.isTerminal()) {
+            ByteArrayOutputStream line = new ByteArrayOutputStream();
+            for (int next = System.in.read();
+                    next >= 0 && next != '\n' && line.size() < 1024;
+                    next = System.in.read()) {
+                line.write(next);
+            }
+            return line.toString(StandardCharsets.UTF_8)
+                    .lines()
+                    .findFirst()
+                    .orElse("")
+                    .toCharArray();
+        }
+        char[] first = console.readPassword("Password for %s: ", name);
+        char[] second = console.readPassword("Once more: ");
+        if (first == null || !Arrays.equals(first, second)) {
+            throw new IOException("these were two different passwords: nothing has changed");
+        }
+        return first;
+    }
+
+    @Command(
+            name = "add-token",
+            description = {
+                "Create a token for a program and print it.",
+                "It is shown only once. An existing token of that name stops working on each node that has the new file.",
+                "Programs send it as 'Authorization: Bearer TOKEN', or as the password of NAME."
+            })
+    int addToken(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Option(
+                            names = "--level",
+                            paramLabel = "LEVEL",
+                            converter = AccessLevelConverter.class,
+                            defaultValue = "ask",
+                            description = LEVELS)
+                    AccessLevel level,
+            @Option(
+                            names = "--app",
+                            paramLabel = "APP",
+                            description = "Only for this app and its parts; repeat it for several.")
+                    @Nullable List<String> only,
+            @Mixin AccessFileFlags flags,
+            @Mixin HelpFlag helpFlag)
+            throws InterruptedException {
+        List<String> apps = only == null ? List.of() : only;
+        if (apps.stream().anyMatch(String::isBlank)) {
+            return failed(MISUSED, "--app is empty: nothing has changed");
+        }
+        String token = Credentials.newToken(new SecureRandom());
+        int outcome = editAccessFile(name, flags, file -> {
+            requireUnusedName("user", flags.logins().users(), name);
+            file.putToken(name, Credentials.hashToken(token), level, apps);
+            return name + " may " + level.text() + (apps.isEmpty() ? "" : " for " + String.join(", ", apps)) + ".";
+        });
+        if (outcome == FINE) {
+            tell("Its token, shown this once:");
+            out().println(token);
+        }
+        return outcome;
+    }
+
+    @Command(description = "Remove a user, a token or a client certificate.")
+    int remove(
+            @Parameters(paramLabel = "NAME", description = "Name, as it was added.") String name,
+            @Mixin AccessFileFlags flags,
+            @Mixin HelpFlag helpFlag)
+            throws InterruptedException {
+        int outcome = editAccessFile(name, flags, file -> {
+            if (!file.remove(name)) {
+                throw new IOException("there is no '" + name + "' in that file");
+            }
+            return name + " is removed.";
+        });
+        if (outcome != FINE) {
+            return outcome;
+        }
+        return call(() -> {
+            AccessSettings left = flags.logins();
+            return left.users().containsKey(name)
+                            || left.tokens().containsKey(name)
+                            || left.certificates().containsKey(name)
+                    ? failed(
+                            FAILED,
+                            "'" + name + "' is in the configuration, too, and can still log in: remove it there")
+                    : FINE;
+        });
+    }
+
+    @Command(description = "List all logins and what each may do.")
+    int list(@Mixin AccessFileFlags flags, @Mixin HelpFlag helpFlag) {
+        NodeConfig config = Configurations.config(Configurations.load(flags.sources(), Overrides.NONE), err());
+        if (config == null) {
+            return FAILED;
+        }
+        AccessSettings access = config.access();
+        Table table = new Table("NAME", "LOGS IN BY", "MAY", "FOR");
+        if (flags.file == null) {
+            table.add(loginRow("everybody", "-", access.anonymous(), List.of()));
+        }
+        List<String[]> rows = new ArrayList<>();
+        access.users().forEach((name, user) -> rows.add(loginRow(name, "password", user.level(), List.of())));
+        access.tokens().forEach((name, token) -> rows.add(loginRow(name, "token", token.level(), token.apps())));
+        access.certificates().forEach((name, level) -> rows.add(loginRow(name, "certificate", level, List.of())));
+        rows.sort(Comparator.comparing(row -> row[0]));
+        rows.forEach(table::add);
+        table.print(out());
+        return FINE;
+    }
+
+    private static String[] loginRow(String name, String login, AccessLevel level, Collection<String> apps) {
+        String may = level == AccessLevel.OPEN ? "nothing" : level.text();
+        return new String[] {name, login, may, String.join(", ", new TreeSet<>(apps))};
+    }
+}

@@ -1,0 +1,411 @@
+package dev.freno.cli.node;
+
+import dev.freno.cli.command.CommandGroup;
+import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.HelpFlag;
+import dev.freno.cli.command.Signals;
+import dev.freno.cli.log.LogLevels;
+import dev.freno.cli.request.NodeClient;
+import dev.freno.cli.request.NodeClient.NoAnswerException;
+import dev.freno.cli.request.NodeClient.NodeAnswer;
+import dev.freno.cli.request.OwnNode;
+import dev.freno.cli.request.ServerFlags;
+import dev.freno.cli.status.NodeStatus;
+import dev.freno.cli.status.ReloadMessages;
+import dev.freno.cli.watch.ServedDatabase;
+import dev.freno.server.CertificateWatch;
+import dev.freno.server.Features;
+import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.ConfigLoader.ConfigResult;
+import dev.freno.server.config.ConfigLoader.ConfigSources;
+import dev.freno.server.config.ConfigLoader.FileStamp;
+import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.OriginalNotes;
+import dev.freno.server.config.Problem;
+import dev.freno.server.net.Fields;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code freno config}: creates and validates configuration files, and makes the local node reload its configuration.
+ */
+@Command(description = "Create, check or reload a configuration.", synopsisSubcommandLabel = "COMMAND")
+public final class ConfigCommand extends CommandGroup {
+    /** A default configuration path, which {@code freno serve} reads without {@code --config}. */
+    private static final String USUAL = "conf/freno.conf.json";
+
+    private static final int ORIGINAL_PORT = 8087;
+
+    private static final String STANDARD_OUTPUT = "-";
+
+    private static final Duration RELOAD_LIMIT = Duration.ofSeconds(20);
+    private static final int POLL_MILLIS = 50;
+
+    @Command(
+            description = {
+                "Write a commented configuration to start from. An existing file is not changed.",
+                "With --database, it has that primary and the replicas that freno finds there."
+            },
+            sortOptions = false)
+    int init(
+            @Parameters(
+                            paramLabel = "FILE",
+                            defaultValue = USUAL,
+                            description = "File to write, - for standard output (default: ${DEFAULT-VALUE}).")
+                    String file,
+            @Mixin WatchFlags database,
+            @Mixin HelpFlag helpFlag)
+            throws InterruptedException {
+        CommandLine line = Objects.requireNonNull(spec.subcommands().get("init"));
+        return call(() -> database.isGiven(line) ? initFromDatabase(file, database, line) : initFromTemplate(file));
+    }
+
+    private int initFromTemplate(String file) throws IOException {
+        write(file, readTemplate());
+        if (!file.equals(STANDARD_OUTPUT)) {
+            out().println("Wrote " + file + ". The database in it is 127.0.0.1:3306:");
+            out().println("put your replicas there, and an account. Then:");
+            printNextSteps(file, "mysql/main1");
+        }
+        return FINE;
+    }
+
+    private int initFromDatabase(String file, WatchFlags flags, CommandLine line) throws IOException {
+        LogLevels.quiet();
+        WatchFlags.DiscoveredStore found = flags.find(line);
+        try (ServedDatabase store = found.store()) {
+            if (!store.problems().isEmpty()) {
+                throw new IOException(String.join("\n", store.problems())
+                        + "\nNothing was written, because the store would lack a replica.");
+            }
+            FoundConfiguration configuration = new FoundConfiguration(found.database(), store, System.getenv());
+            write(file, configuration.fill(readTemplate()));
+            if (file.equals(STANDARD_OUTPUT)) {
+                configuration.notes().forEach(note -> tell("note: " + note));
+                return FINE;
+            }
+            show(store.title() + "\n" + store.describeReplicas());
+            configuration.notes().forEach(this::show);
+            out().println("Wrote " + file + ". Then:");
+            printNextSteps(file, DatabaseService.path(store.key()));
+            return FINE;
+        }
+    }
+
+    private static String readTemplate() throws IOException {
+        try (InputStream in = ConfigCommand.class.getResourceAsStream("freno.conf.json")) {
+            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private void write(String file, String text) throws IOException {
+        if (file.equals(STANDARD_OUTPUT)) {
+            out().print(text);
+            return;
+        }
+        try {
+            Path path = Path.of(file);
+            Files.createDirectories(path.toAbsolutePath().resolveSibling(""));
+            Files.writeString(path, text, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException(e.getFile() + " exists, and stays as it is", e);
+        } catch (IOException e) {
+            throw new IOException("cannot write " + file + ": " + e, e);
+        }
+    }
+
+    private void printNextSteps(String file, String store) {
+        out().println("  " + programName() + " config check " + file);
+        out().println("  " + programName() + " serve" + (file.equals(USUAL) ? "" : " --config " + file));
+        out().println("  curl -i localhost:9777/check/my-job/" + store);
+    }
+
+    @Command(
+            description = {
+                "Find all mistakes in a configuration.",
+                "If it was written for the original freno, this also lists the keys that have another meaning here.",
+                "Exit code 0: no mistake was found; 1: there is one, a store or a TLS setting is ignored,"
+                        + " or a file cannot be read."
+            })
+    int check(
+            @Mixin ConfigFile config,
+            @Option(
+                            names = "--connect",
+                            description =
+                                    "Also log in to the servers of all stores, and ask what a node would ask. Takes up to 10 seconds.")
+                    boolean connect,
+            @Mixin HelpFlag helpFlag)
+            throws InterruptedException {
+        Path file = config.path();
+        ConfigSources sources = Configurations.sources(file);
+        ConfigResult result = Configurations.load(sources, Overrides.NONE);
+        NodeConfig checked = Configurations.config(result, out());
+        List<Problem> originalNotes = OriginalNotes.of(sources, Features.PLUGINS);
+        originalNotes.forEach(note -> out().println("note: " + note));
+        if (checked == null) {
+            if (!ServiceUser.isRoot()
+                    && result instanceof ConfigResult.Invalid invalid
+                    && invalid.problems().stream().anyMatch(Problem::isForbidden)) {
+                out().println("note: 'sudo " + programName() + " config check' judges as the node's user would");
+            }
+            return FAILED;
+        }
+        List<String> forbidden = ServiceUser.problems(sources, checked);
+        if (!forbidden.isEmpty()) {
+            forbidden.forEach(problem -> out().println("error: " + problem));
+            return FAILED;
+        }
+        int ignored = result.ignoredSettings().size();
+        if (ignored > 0) {
+            out().println("error: a node would start, but would ignore a store or a TLS setting: see the "
+                    + (ignored == 1 ? "warning" : "warnings") + " above");
+            return FAILED;
+        }
+        int stores = checked.stores().size();
+        show((file == null ? "" : file + ": ") + "fine, " + stores + (stores == 1 ? " store" : " stores")
+                + describeRunningNode(sources));
+        if (checked.listenPort() == ORIGINAL_PORT && originalNotes.isEmpty() && stores > 0) {
+            out().println("note: the node listens on port " + ORIGINAL_PORT + ", the default of ListenPort. Clients ask"
+                    + " port 9777 unless FRENO_URL names another");
+        }
+        String open = checked.openAccess();
+        if (open != null) {
+            out().println("note: " + open);
+        }
+        CertificateWatch.of(checked, Instant.now()).forEach(warning -> out().println("warning: " + warning));
+        return !connect || ConnectCheck.run(checked.stores(), out()) ? FINE : FAILED;
+    }
+
+    /**
+     * Returns notes on the running node that uses these configuration files, such as a rejected reload or a pending
+     * restart, to append to the output of {@code freno config check}. Empty if no such node can be reached.
+     */
+    private static String describeRunningNode(ConfigSources sources) {
+        OwnNode node = OwnNode.of(sources);
+        if (!node.isKnown()) {
+            return "";
+        }
+        try {
+            Fields running = node.client(null).get("/group").fields().fields("Configuration");
+            List<String> read = running.texts("Files");
+            if (sources.files().stream()
+                    .noneMatch(file -> read.contains(file.toAbsolutePath().toString()))) {
+                return "";
+            }
+            long newest = FileStamp.of(sources.files()).values().stream()
+                    .mapToLong(FileStamp::modifiedMillis)
+                    .max()
+                    .orElse(0);
+            return ReloadMessages.describeUnapplied(running, newest)
+                    + describeChangedVariables(node)
+                    + describeStoreHints(node);
+        } catch (NoAnswerException e) {
+            return "";
+        }
+    }
+
+    /** Returns the running node's hints about its stores as "note:" lines, each preceded by a line break. */
+    private static String describeStoreHints(OwnNode node) {
+        NodeStatus now = new NodeStatus();
+        try {
+            now.applyMessage(node.client(null).get("/now").fields());
+        } catch (NoAnswerException e) {
+            return "";
+        }
+        return now.stores().stream()
+                .filter(store -> store.fields().has("Hint"))
+                .map(store -> "\nnote: " + store.name() + ": " + store.fields().text("Hint"))
+                .collect(Collectors.joining());
+    }
+
+    /**
+     * Returns a line break and a sentence that names the service's environment variables whose change needs a restart.
+     * Empty if there are none, or if the node's environment cannot be read.
+     */
+    private static String describeChangedVariables(OwnNode node) {
+        try {
+            long process = (long) node.client(null).get("/debug/vars").fields().number("process.id", -1);
+            String outdated = Configurations.outdated(process);
+            return outdated.isEmpty() ? "" : "\n" + outdated;
+        } catch (NoAnswerException e) {
+            return "";
+        }
+    }
+
+    /** Sends SIGHUP to the local node, and reports whether the node accepted the new configuration. */
+    @Command(
+            description = {
+                "Apply a changed configuration to the node on this machine.",
+                "Run it as the user of the node or, with the package, as root.",
+                "Exit code 0: it is applied, but for keys that are said to need a restart; 1: it is refused, with the reason, or the result is unknown."
+            })
+    int reload(
+            @Mixin ConfigFile config,
+            @Option(
+                            names = {"-raft-bind", "--raft-bind"},
+                            hidden = true)
+                    @Nullable String raftBind,
+            @Option(
+                            names = {"-raft-nodes", "--raft-nodes"},
+                            hidden = true)
+                    @Nullable String raftNodes,
+            @Option(
+                            names = "--http-port",
+                            paramLabel = "PORT",
+                            description = "HTTP port of the node, if it is not the ListenPort of its configuration.")
+                    @Nullable Integer httpPort,
+            @Option(
+                            names = "--pid",
+                            paramLabel = "PID",
+                            description = "Process of the node (default: the node is asked for it).")
+                    @Nullable Long pid,
+            @Mixin HelpFlag helpFlag)
+            throws InterruptedException {
+        Path file = config.path();
+        return call(() -> {
+            ConfigSources sources = Configurations.sources(file);
+            OwnNode own = OwnNode.of(sources);
+            String token = System.getenv(ServerFlags.TOKEN);
+            String login = token == null || token.isBlank() ? null : "Bearer " + token.strip();
+            NodeClient client = (httpPort == null ? own : own.at(httpPort)).client(login);
+
+            boolean isNamed = httpPort != null || pid != null;
+            String readError = isNamed ? null : findReadError(sources);
+            Fields running = null;
+            String unknown = "the node does not report it";
+            try {
+                running = fetchReport(client, "/group").fields("Configuration");
+            } catch (IOException e) {
+                if (pid == null) {
+                    throw readError == null ? e : new IOException(readError, e);
+                }
+                unknown = e.getMessage();
+            }
+            long process = pid == null ? fetchProcessId(client) : pid;
+            if (file != null && running != null && !isNamed && !isUsedByNode(file, running)) {
+                throw new IOException(
+                        readError != null
+                                ? readError
+                                : "the node that answers has another configuration, "
+                                        + String.join(" and ", running.texts("Files"))
+                                        + "; --http-port names the port of the right one");
+            }
+            Double before = running == null ? null : running.number("ReadAt");
+            Signals.hangUp(process);
+            if (before == null) {
+                Overrides flags = new Overrides(null, null, raftBind, raftNodes, false);
+                NodeConfig read = Configurations.config(Configurations.load(sources, flags), err());
+                return read == null
+                        ? FAILED
+                        : failed(FAILED, "SIGHUP sent to " + process + ", but the result is unknown: " + unknown);
+            }
+            Fields after = awaitReload(client, before);
+            List<String> refused = after.texts("Refused");
+            if (!refused.isEmpty()) {
+                throw new IOException(
+                        "the node has refused it, and goes on as before:\n  " + String.join("\n  ", refused));
+            }
+            out().println("reloaded by process " + process + ", whose log tells what has changed");
+            String later = ReloadMessages.describePendingRestart(after);
+            if (!later.isEmpty()) {
+                out().println(later);
+            }
+            String outdated = Configurations.outdated(process);
+            if (!outdated.isEmpty()) {
+                out().println(outdated);
+            }
+            return FINE;
+        });
+    }
+
+    /**
+     * Returns the error that prevents reading the node's address from its configuration. Returns null if there is no
+     * error, or if this user only lacks permission to read the file.
+     */
+    private static @Nullable String findReadError(ConfigSources sources) {
+        Problem found = ConfigLoader.local(sources, Configurations.variables()).unreadable();
+        return found == null || found.isForbidden() ? null : found.toString();
+    }
+
+    /**
+     * Whether the running node uses this configuration file; also true if the node's report cannot rule that out. A
+     * node with another configuration may be listening on the default port.
+     */
+    private static boolean isUsedByNode(Path file, Fields running) throws IOException {
+        List<String> read = running.texts("Files");
+        for (String other : read) {
+            Path path = Path.of(other);
+            if (!path.isAbsolute()
+                    || path.equals(file.toAbsolutePath())
+                    || (Files.exists(path) && Files.exists(file) && Files.isSameFile(path, file))) {
+                return true;
+            }
+        }
+        return read.isEmpty();
+    }
+
+    private static Fields awaitReload(NodeClient client, double before) throws IOException, InterruptedException {
+        long end = System.nanoTime() + RELOAD_LIMIT.toNanos();
+        while (System.nanoTime() < end) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            Fields now = fetchReport(client, "/group").fields("Configuration");
+            if (now.number("ReadAt", before) != before) {
+                return now;
+            }
+        }
+        throw new IOException("the node has not reloaded within " + RELOAD_LIMIT.toSeconds()
+                + " s: see its log. One that was started with nohup reads only changed files, by itself");
+    }
+
+    /**
+     * Returns the node's process id, after checking that a local Java process has it: the node may run in another
+     * container. Another user's process is accepted, because its command is not visible.
+     */
+    private static long fetchProcessId(NodeClient client) throws IOException {
+        long id = (long) fetchReport(client, "/debug/vars").number("process.id", -1);
+        if (ProcessHandle.of(id)
+                .filter(process -> process.info().command().orElse("java").endsWith("java"))
+                .isEmpty()) {
+            throw new IOException(
+                    "the node that answers runs in another container or on another machine: run this command"
+                            + " there, or send SIGHUP to it");
+        }
+        return id;
+    }
+
+    private static Fields fetchReport(NodeClient client, String target) throws IOException {
+        NodeAnswer answer;
+        try {
+            answer = client.get(target);
+        } catch (NoAnswerException e) {
+            throw new IOException(e.getMessage() + "; --http-port names another port, --pid a process", e);
+        }
+        return switch (answer.httpStatus()) {
+            case 200 -> answer.fields();
+            case 401, 403 ->
+                throw new IOException(
+                        "the node wants to know who asks: run this as root or as the node's user, or set $"
+                                + ServerFlags.TOKEN + " to a token that may observe");
+            default ->
+                throw new IOException("the node answers: " + answer.fields().text("Message"));
+        };
+    }
+}

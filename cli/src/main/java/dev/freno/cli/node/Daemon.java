@@ -1,0 +1,105 @@
+package dev.freno.cli.node;
+
+import dev.freno.cli.command.Signals;
+import dev.freno.cli.log.LogLevels;
+import dev.freno.server.BuildInfo;
+import dev.freno.server.ConfigReload;
+import dev.freno.server.FrenoServer;
+import dev.freno.server.FrenoServer.StartException;
+import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeConfig;
+import java.io.PrintWriter;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a node in the foreground, and shuts it down cleanly on SIGTERM or SIGINT. The exit code after such a signal is
+ * 0, even during startup, so that a supervisor does not take the JVM's usual 128 + signal for a failure.
+ */
+final class Daemon {
+    private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
+    private static final int FAILED = 1;
+
+    private final NodeConfig config;
+    private final ConfigReload.Files files;
+    private final boolean showsStack;
+    private final CountDownLatch broken = new CountDownLatch(1);
+    private volatile @Nullable FrenoServer server;
+    private volatile boolean failed;
+    private volatile @Nullable ConfigReload reload;
+
+    Daemon(NodeConfig config, ConfigReload.Files files, boolean showsStack) {
+        this.config = config;
+        this.files = files;
+        this.showsStack = showsStack;
+    }
+
+    /**
+     * Starts the node, blocks until it fails, and returns the exit code. Never returns after a stop signal. Call only
+     * once.
+     */
+    int run(PrintWriter err) {
+        return run(err, (_, _) -> {});
+    }
+
+    /** Like {@link #run(PrintWriter)}, and calls {@code onStart} as soon as the node serves HTTP. */
+    int run(PrintWriter err, BiConsumer<FrenoServer, ConfigReload> onStart) {
+        LOG.info("starting {}", BuildInfo.read());
+        if (config.group() instanceof GroupSettings.Raft raft) {
+            LOG.info("the rules are kept in {}", raft.dataDir());
+        }
+        HeapTrim.start();
+        Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
+        Signals.handle("HUP", this::reload);
+        try {
+            FrenoServer started = FrenoServer.start(config, this::onFatalError);
+            server = started;
+            ConfigReload reloader = started.follow(files);
+            reload = reloader;
+            onStart.accept(started, reloader);
+            SystemdWatchdog.start(System.getenv(), config.web().host(), started.port());
+            broken.await();
+        } catch (StartException e) {
+            printStartFailure(e, err);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            failed = true; // also by a bug or an error of the JVM: no supervisor may take that for a stop in order
+        }
+        return FAILED;
+    }
+
+    /** Handles SIGHUP. The signal is ignored during startup, after which the node rereads its configuration anyway. */
+    private void reload() {
+        ConfigReload reloader = reload;
+        if (reloader != null) {
+            reloader.now();
+        }
+    }
+
+    private void onFatalError(String why) {
+        LOG.error("this node cannot go on: {}", why);
+        broken.countDown();
+    }
+
+    private void printStartFailure(StartException failure, PrintWriter err) {
+        err.println("error: " + failure.getMessage());
+        if (showsStack) {
+            failure.printStackTrace(err);
+        }
+    }
+
+    private void stop() {
+        FrenoServer running = server;
+        if (running != null) {
+            running.close();
+        }
+        LogLevels.end();
+        if (!failed) {
+            Runtime.getRuntime().halt(0);
+        }
+    }
+}

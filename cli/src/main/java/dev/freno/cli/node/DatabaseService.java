@@ -1,0 +1,74 @@
+package dev.freno.cli.node;
+
+import dev.freno.cli.watch.ServedDatabase;
+import dev.freno.core.store.StoreKey;
+import dev.freno.server.ConfigReload;
+import dev.freno.server.FrenoServer;
+import dev.freno.server.config.ConfigLoader.ConfigResult;
+import dev.freno.server.config.NodeConfig;
+import java.io.PrintWriter;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Runs {@code freno serve --database}: a single node without files, whose store follows the replicas of one primary. A
+ * change of the replicas reaches the node as a reload of its configuration.
+ *
+ * @param node the configuration of the node, without stores
+ * @param print prints a message for the user, on any thread
+ */
+public record DatabaseService(NodeConfig node, ServedDatabase database, Consumer<String> print) {
+    /** Serves until the process is stopped. Returns the exit code if the node fails. */
+    int run(boolean showsStack, PrintWriter err) {
+        ConfigReload.Files source =
+                new ConfigReload.Files(List.of(), () -> new ConfigResult.Loaded(config(), List.of()));
+        AtomicBoolean hasStarted = new AtomicBoolean();
+        int exitCode = new Daemon(config(), source, showsStack).run(err, (server, reload) -> {
+            hasStarted.set(true);
+            onStarted(server, reload);
+        });
+        if (!hasStarted.get()) {
+            err.println("note: --http-port names another port. If the installed service has this one,"
+                    + " 'sudo systemctl stop freno' frees it");
+            err.flush();
+        }
+        return exitCode;
+    }
+
+    private NodeConfig config() {
+        return node.withStores(List.of(database.store()));
+    }
+
+    private void onStarted(FrenoServer server, ConfigReload reload) {
+        print.accept(greeting(
+                database.title(), database.describeReplicas(), node.web().localUrl(server.port()), database.key()));
+        database.warnings().forEach(print);
+        database.follow(
+                host -> server.rules().isSkipped(host, database.key().name(), System.currentTimeMillis()),
+                reload::now,
+                print);
+    }
+
+    /**
+     * Returns the startup message of {@code freno serve --database}: the watched replicas, and the URLs for checks and
+     * the web page.
+     */
+    public static String greeting(String title, String replicas, String url, StoreKey store) {
+        return String.join(
+                "\n",
+                title,
+                replicas,
+                "Check:  " + url + "/check/APP/" + path(store),
+                "Page:   " + url + "/",
+                "Throttles and skipped hosts end with this process. To keep them: freno config init --database URL");
+    }
+
+    /** The end of a check's URL, such as {@code mysql/shop}. */
+    static String path(StoreKey store) {
+        return store.type() + "/"
+                + URLEncoder.encode(store.name(), StandardCharsets.UTF_8).replace("+", "%20");
+    }
+}

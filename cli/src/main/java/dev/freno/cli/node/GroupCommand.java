@@ -1,0 +1,174 @@
+package dev.freno.cli.node;
+
+import dev.freno.cli.command.CommandGroup;
+import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.HelpFlag;
+import dev.freno.cli.log.LogLevels;
+import dev.freno.cli.request.OwnNode;
+import dev.freno.server.FrenoServer.SystemMoments;
+import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.GroupSecret;
+import dev.freno.server.config.GroupSettings;
+import dev.freno.server.config.NodeConfig;
+import dev.freno.server.group.GroupReport;
+import dev.freno.server.group.GroupStartException;
+import dev.freno.server.group.PeerState;
+import dev.freno.server.group.mysql.BackendInspection;
+import dev.freno.server.group.mysql.BackendReport;
+import dev.freno.server.group.raft.GroupChangeException;
+import dev.freno.server.group.raft.RaftAdmin;
+import dev.freno.server.net.Fields;
+import java.io.IOException;
+import java.util.function.ToIntBiFunction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code freno group}: shows and changes the members of a running group of nodes, using any member's configuration. */
+@Command(description = "Show or change a group of nodes.", synopsisSubcommandLabel = "COMMAND")
+public final class GroupCommand extends CommandGroup {
+    private static final String LABEL = "HOST:PORT";
+
+    /** An operation on a raft group, which returns whether it succeeded. */
+    private interface RaftOperation {
+        boolean applyTo(GroupSettings.Raft group) throws GroupChangeException, GroupStartException;
+    }
+
+    @Command(
+            description = {
+                "Show the nodes, their versions, and which one leads.",
+                "Exit code 0: a node leads and, with raft, a majority answers; 1: not so.",
+                "With a MySQL backend, it reads the tables there, which have no versions."
+            })
+    int status(@Mixin NodeFlags node, @Mixin HelpFlag helpFlag) {
+        return run(node, this::printBackendStatus, group -> {
+            GroupReport reportOfNode = GroupTables.read(askNode(node), RaftAdmin.configured(group));
+            GroupReport report = reportOfNode == null ? RaftAdmin.of(group).status() : reportOfNode;
+            if (!node.isGiven() && report.nodes().values().stream().allMatch(PeerState.Unreachable.class::isInstance)) {
+                tell("error: there is no configuration here, and no node answers on this machine. Run this on a node of"
+                        + " the group, or name its configuration with --config");
+                return false;
+            }
+            return GroupTables.print(report, out(), err());
+        });
+    }
+
+    /**
+     * Fetches the group's status through the local node, which reaches the other members much faster than a new JVM
+     * can. The result is empty if that node does not answer, or if the raft flags name another group.
+     */
+    static Fields askNode(NodeFlags node) {
+        if (node.raftBind != null || node.raftNodes != null) {
+            return new Fields();
+        }
+        try {
+            OwnNode own = OwnNode.of(node.sources());
+            return own.isKnown() ? own.client(null).read("/group?look=true") : new Fields();
+        } catch (IOException notThere) {
+            return new Fields();
+        }
+    }
+
+    private int printBackendStatus(NodeConfig config, GroupSettings.MySqlBackend backend) {
+        try {
+            NodeConfig.Identity identity = config.identity();
+            BackendReport report =
+                    BackendInspection.read(backend, identity.domain(), identity.shareDomain(), new SystemMoments());
+            return GroupTables.print(report, out(), err()) ? FINE : FAILED;
+        } catch (IllegalArgumentException e) {
+            return failed(FAILED, "the MySQL backend cannot be used: " + e.getMessage());
+        }
+    }
+
+    @Command(
+            description = {
+                "Add a node to the group.",
+                "Start the node first, with RaftNodes naming it and all members. It catches up before it votes.",
+                "Exit code 0: it is a member; 1: it is not, or not for sure."
+            })
+    int add(
+            @Parameters(paramLabel = LABEL, description = "Raft address of the node.") String address,
+            @Mixin NodeFlags node,
+            @Mixin HelpFlag helpFlag) {
+        return run(node, this::refuseWithBackend, group -> {
+            RaftAdmin.of(group).add(address, this::printProgress);
+            return true;
+        });
+    }
+
+    @Command(
+            description = {
+                "Remove a member.",
+                "It may be down if a majority still runs. If it leads, another node takes over first.",
+                "Exit code 0: it is no longer a member; 1: it was none before, or still is or may be one."
+            })
+    int remove(
+            @Parameters(paramLabel = LABEL, description = "Raft address of the member.") String address,
+            @Mixin NodeFlags node,
+            @Mixin HelpFlag helpFlag) {
+        return run(node, this::refuseWithBackend, group -> {
+            RaftAdmin.of(group).remove(address, this::printProgress);
+            return true;
+        });
+    }
+
+    @Command(
+            description = {
+                "Let another member lead, for example before maintenance.",
+                "Exit code 0: another member leads, or the named one already did; 1: not so."
+            })
+    int transfer(
+            @Parameters(paramLabel = LABEL, arity = "0..1", description = "The next leader (default: any).") @Nullable String target,
+            @Mixin NodeFlags node,
+            @Mixin HelpFlag helpFlag) {
+        return run(node, this::refuseWithBackend, group -> {
+            RaftAdmin.of(group).transfer(target, this::printProgress);
+            return true;
+        });
+    }
+
+    @Command(
+            description = {
+                "Print a new secret for a group: the GroupSecret of all its nodes.",
+                "Anybody who has it can control the group, so keep it like a password."
+            })
+    int secret(@Mixin HelpFlag helpFlag) {
+        out().println(GroupSecret.random().reveal());
+        return FINE;
+    }
+
+    private int refuseWithBackend(NodeConfig config, GroupSettings.MySqlBackend backend) {
+        return failed(
+                FAILED,
+                "with a MySQL backend there are no members to change: a node takes part as soon as it is configured with"
+                        + " BackendMySQLHost " + backend.host() + " and started, and leaves when it is stopped");
+    }
+
+    private int run(
+            NodeFlags node,
+            ToIntBiFunction<NodeConfig, GroupSettings.MySqlBackend> withBackend,
+            RaftOperation withRaft) {
+        LogLevels.quiet();
+        Overrides overrides = new Overrides(null, null, node.raftBind, node.raftNodes, false);
+        NodeConfig config = Configurations.config(Configurations.load(node.sources(), overrides), err());
+        if (config == null) {
+            return FAILED;
+        }
+        try {
+            return switch (config.group()) {
+                case GroupSettings.Raft raft -> withRaft.applyTo(raft) ? FINE : FAILED;
+                case GroupSettings.MySqlBackend backend -> withBackend.applyAsInt(config, backend);
+                case GroupSettings.InMemory _ -> throw new IllegalStateException("no file configures such a group");
+            };
+        } catch (GroupStartException | GroupChangeException e) {
+            return failed(FAILED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Prints a progress line and flushes it, because the user is waiting. */
+    private void printProgress(String line) {
+        out().println(line);
+        out().flush();
+    }
+}

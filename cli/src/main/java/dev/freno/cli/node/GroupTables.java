@@ -1,0 +1,171 @@
+package dev.freno.cli.node;
+
+import dev.freno.cli.terminal.Table;
+import dev.freno.core.store.InstanceKey;
+import dev.freno.server.group.GroupReport;
+import dev.freno.server.group.PeerAbout;
+import dev.freno.server.group.PeerState;
+import dev.freno.server.group.mysql.BackendReport;
+import dev.freno.server.net.Fields;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints the tables and warnings of {@code freno group status}. The print methods return whether the group is healthy.
+ */
+public final class GroupTables {
+    /** A node that has not updated its row in the MySQL backend for this long is no longer shown as healthy. */
+    private static final long SILENT_SECONDS = 6;
+
+    private GroupTables() {}
+
+    /** Parses the group status from a node's {@code /group} response. Returns null if the response lists no nodes. */
+    static @Nullable GroupReport read(Fields answer, List<InstanceKey> configured) {
+        if (!answer.has("Nodes")) {
+            return null;
+        }
+        Map<InstanceKey, PeerState> nodes = new TreeMap<>();
+        Map<InstanceKey, PeerAbout> about = new TreeMap<>();
+        for (Fields node : answer.all("Nodes")) {
+            InstanceKey name = parseAddress(node.text("Name"));
+            nodes.put(name, parsePeerState(node));
+            Double ahead = node.number("ClockAheadMillis");
+            about.put(
+                    name,
+                    new PeerAbout(
+                            node.has("Version") ? node.text("Version") : null,
+                            ahead == null ? null : Duration.ofMillis(ahead.longValue()),
+                            node.flag("Forced")));
+        }
+        String http = answer.text("LeaderHttp");
+        return new GroupReport(configured, nodes, http.isEmpty() ? null : parseAddress(http), about);
+    }
+
+    private static PeerState parsePeerState(Fields node) {
+        if (node.has("Why")) {
+            return new PeerState.Unreachable(node.text("Why"));
+        }
+        if (!node.has("Role")) {
+            return new PeerState.Empty(node.flag("Ready"));
+        }
+        return new PeerState.Member(
+                node.text("Role"),
+                (long) node.number("Term", 0),
+                (long) node.number("Committed", -1),
+                (long) node.number("Applied", -1),
+                node.texts("Members").stream().map(GroupTables::parseAddress).collect(Collectors.toSet()),
+                true,
+                null);
+    }
+
+    private static InstanceKey parseAddress(String text) {
+        return InstanceKey.parse(text, 0);
+    }
+
+    private static String formatClockOffset(PeerAbout about) {
+        Duration ahead = about.clockAhead();
+        if (ahead == null || ahead.abs().toSeconds() == 0) {
+            return ahead == null ? "" : "agrees";
+        }
+        return ahead.abs().toSeconds() + " s " + (ahead.isNegative() ? "behind" : "ahead");
+    }
+
+    public static boolean print(GroupReport group, PrintWriter out, PrintWriter err) {
+        Table table = new Table("NODE", "VOTES", "STATE", "TERM", "COMMITTED", "APPLIED", "VERSION", "CLOCK", "");
+        group.nodes().forEach((node, state) -> {
+            String name = node.toString();
+            String votes = group.members().contains(node) ? "yes" : "no";
+            PeerAbout about = group.about(node);
+            String version = about.version() == null ? "" : about.version();
+            String remark = group.configured().contains(node) ? "" : "not in this configuration";
+            String more = remark.isEmpty() ? "" : remark + "; ";
+            switch (state) {
+                case PeerState.Unreachable unreachable ->
+                    table.add(name, votes, "unreachable", "-", "-", "-", version, "", more + unreachable.why());
+                case PeerState.Empty _ ->
+                    table.add(name, votes, "empty", "-", "-", "-", version, "", more + "holds no data yet");
+                case PeerState.Member member ->
+                    table.add(
+                            name,
+                            votes,
+                            about.forced() ? "forced" : member.role(),
+                            "" + member.term(),
+                            "" + member.committed(),
+                            "" + member.applied(),
+                            version,
+                            formatClockOffset(about),
+                            remark);
+            }
+        });
+        table.print(out);
+        if (group.leaderHttp() != null) {
+            out.println("the leader serves HTTP at " + group.leaderHttp());
+        }
+        if (group.differs()) {
+            err.println("warning: the group has agreed on the members " + formatNodes(group.members())
+                    + ", this configuration names " + formatNodes(group.configured())
+                    + describeMissingNodes("the configuration", group.members(), group.configured())
+                    + describeMissingNodes("the group", group.configured(), group.members())
+                    + ". The former are in force: set RaftNodes to them, or change them with freno group add"
+                    + " and remove");
+        }
+        if (group.members().isEmpty()) {
+            err.println("error: no node of the group can be reached that has its data");
+        } else if (group.leader() == null) {
+            err.println("error: the group has no leader");
+        }
+        if (!group.members().isEmpty() && !group.hasMajority()) {
+            err.println("error: no majority of the members answers, so no node can lead, and commands are refused");
+        }
+        group.nodes().keySet().stream()
+                .filter(node -> group.about(node).forced())
+                .forEach(node -> err.println(
+                        "warning: " + node + " answers as leader, because its ForceLeadership forces it to"));
+        return group.leader() != null && group.hasMajority();
+    }
+
+    private static String describeMissingNodes(String who, List<InstanceKey> all, List<InstanceKey> present) {
+        List<InstanceKey> missing =
+                all.stream().filter(node -> !present.contains(node)).toList();
+        return missing.isEmpty() ? "" : "; " + who + " lacks " + formatNodes(missing);
+    }
+
+    private static String formatNodes(List<InstanceKey> nodes) {
+        return nodes.stream().map(InstanceKey::toString).collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    public static boolean print(BackendReport report, PrintWriter out, PrintWriter err) {
+        Table table = new Table("DOMAIN", "NODE", "STATE", "SEEN");
+        for (BackendReport.Lease lease : report.leases()) {
+            if (lease.holder().isEmpty()) {
+                table.add(lease.domain(), "-", "no leader", "-");
+            } else {
+                String state = lease.live() ? "leader" : "lease expired";
+                table.add(lease.domain(), lease.holder(), state, lease.ageSeconds() + " s ago");
+            }
+        }
+        for (BackendReport.Service service : report.services()) {
+            boolean isHolder = report.leases().stream()
+                    .anyMatch(lease -> lease.domain().equals(service.domain())
+                            && lease.holder().equals(service.serviceId()));
+            if (!isHolder) {
+                String state = service.ageSeconds() < SILENT_SECONDS ? "healthy" : "silent";
+                table.add(service.domain(), service.serviceId(), state, service.ageSeconds() + " s ago");
+            }
+        }
+        table.print(out);
+        out.println("in force: " + report.throttles() + " throttles, " + report.skippedHosts() + " skipped hosts, "
+                + report.exemptions() + " exemptions");
+        report.warnings().forEach(warning -> err.println("warning: " + warning));
+        report.errors().forEach(error -> err.println("error: " + error));
+        if (report.leader() == null) {
+            err.println("error: domain '" + report.domain() + "' has no leader with a live lease");
+        }
+        return report.errors().isEmpty() && report.leader() != null;
+    }
+}

@@ -1,0 +1,210 @@
+package dev.freno.cli.node;
+
+import dev.freno.cli.command.Configurations;
+import dev.freno.cli.command.FrenoCommand;
+import dev.freno.cli.log.LogLevels;
+import dev.freno.cli.watch.ServedDatabase;
+import dev.freno.server.ConfigReload;
+import dev.freno.server.Features;
+import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.ConfigLoader.ConfigResult;
+import dev.freno.server.config.ConfigLoader.ConfigSources;
+import dev.freno.server.config.ConfigLoader.Overrides;
+import dev.freno.server.config.NodeConfig;
+import dev.freno.server.config.Problem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+@Command(
+        description = {
+            "Run a node: watch databases and answer checks.",
+            "With --database, the node needs no file: it finds the replicas, listens on 127.0.0.1:9777,"
+                    + " and keeps its rules in memory."
+        },
+        footer = {
+            "%nThe flags that are listed with one dash, too, are those of the original freno.",
+            "Its command line also works: 'freno --http FLAGS' runs 'freno serve FLAGS'."
+        },
+        sortOptions = false)
+public final class ServeCommand extends FrenoCommand {
+    private static final int DATABASE_PORT = 9777;
+
+    @Mixin
+    private WatchFlags database = new WatchFlags();
+
+    @Option(
+            names = "--http-host",
+            paramLabel = "ADDRESS",
+            description = "With --database: address for HTTP, 0.0.0.0 for all interfaces (default: 127.0.0.1).")
+    private String httpHost = "127.0.0.1";
+
+    @Mixin
+    private Flags flags = new Flags();
+
+    @Override
+    protected int run() throws IOException {
+        CommandLine line = spec.commandLine();
+        return database.isGiven(line, "--http-host") ? serveDatabase(line) : flags.serve(line);
+    }
+
+    private int serveDatabase(CommandLine line) throws IOException {
+        WatchFlags.refuse(
+                line,
+                Stream.of("--config", "--raft-bind", "--raft-nodes", "--raft-datadir", "--force-leadership"),
+                "not with --database, whose node has no files and no group."
+                        + " 'freno config init --database URL' writes a configuration");
+        NodeConfig node;
+        try {
+            int port = flags.httpPort == null || flags.httpPort == 0 ? DATABASE_PORT : flags.httpPort;
+            node = ConfigLoader.inMemory(httpHost, port, Features.PLUGINS);
+        } catch (IllegalArgumentException wrong) {
+            throw new ParameterException(line, String.valueOf(wrong.getMessage()), wrong);
+        }
+        flags.setLogLevel();
+        try (ServedDatabase served = database.find(line).store()) {
+            return new DatabaseService(node, served, this::show).run(flags.stack, line.getErr());
+        }
+    }
+
+    /** The original freno's flags, shared by {@code freno --http} and {@code freno serve}. */
+    public static final class Flags {
+        @Mixin
+        private NodeFlags node = new NodeFlags();
+
+        @Option(
+                names = {"-http-port", "--http-port"},
+                paramLabel = "PORT",
+                description = "HTTP port; overrides ListenPort, unless it is 0.")
+        private @Nullable Integer httpPort;
+
+        @Option(
+                names = {"-raft-datadir", "--raft-datadir"},
+                paramLabel = "DIR",
+                description = "Directory of the rules; overrides RaftDataDir.")
+        private @Nullable String raftDataDir;
+
+        @Option(
+                names = {"-force-leadership", "--force-leadership"},
+                arity = "0..1",
+                fallbackValue = "true",
+                description =
+                        "In an emergency, answer as leader until the node sees its group; overrides ForceLeadership.")
+        private boolean forceLeadership;
+
+        @Option(
+                names = {"-enable-profiling", "--enable-profiling"},
+                arity = "0..1",
+                fallbackValue = "true",
+                description = "Accepted, without effect.")
+        boolean enableProfiling;
+
+        @Option(
+                names = {"-quiet", "--quiet"},
+                arity = "0..1",
+                fallbackValue = "true",
+                description = "Log errors only.")
+        private boolean quiet;
+
+        @Option(
+                names = {"-verbose", "--verbose"},
+                arity = "0..1",
+                fallbackValue = "true",
+                description = "Log changes of state too, which is the default.")
+        boolean verbose;
+
+        @Option(
+                names = {"-debug", "--debug"},
+                arity = "0..1",
+                fallbackValue = "true",
+                description = "Verbose log, including libraries.")
+        private boolean debug;
+
+        @Option(
+                names = {"-stack", "--stack"},
+                arity = "0..1",
+                fallbackValue = "true",
+                description = "Show the stack trace if the node does not start.")
+        private boolean stack;
+
+        private void setLogLevel() {
+            if (quiet) {
+                LogLevels.quiet();
+            } else if (debug) {
+                LogLevels.debug();
+            } else {
+                LogLevels.normal();
+            }
+        }
+
+        /** Serves the configured stores until the process is stopped. Returns the exit code if the node fails. */
+        public int serve(CommandLine line) {
+            setLogLevel();
+            NodeConfig configuration = load(line);
+            if (configuration == null) {
+                return FAILED;
+            }
+            String refusal = ServiceUser.refusal(configuration.group(), System.getProperty("user.name", ""));
+            if (refusal != null) {
+                line.getErr().println("error: " + refusal);
+                return FAILED;
+            }
+            ConfigSources sources = node.sources();
+            if (configuration.stores().isEmpty()) {
+                List<Path> read =
+                        sources.files().stream().filter(Files::isRegularFile).toList();
+                line.getErr()
+                        .println("warning: no stores are configured; "
+                                + (read.isEmpty()
+                                        ? "'" + programName()
+                                                + " config init' writes a configuration to start from, and '"
+                                                + programName() + " serve --database URL' needs none"
+                                        : "add them to " + read.getLast()));
+            }
+            ConfigReload.Files files =
+                    new ConfigReload.Files(sources.files(), () -> Configurations.load(sources, overrides()));
+            return new Daemon(configuration, files, stack).run(line.getErr());
+        }
+
+        /** Loads the node's configuration. If it is invalid, prints the errors and returns null. */
+        public @Nullable NodeConfig load(CommandLine line) {
+            ConfigResult result = Configurations.load(node.sources(), overrides());
+            NodeConfig config = Configurations.config(result, line.getErr());
+            if (result instanceof ConfigResult.Invalid invalid) {
+                invalid.problems().stream()
+                        .filter(Problem::isForbidden)
+                        .map(Flags::advice)
+                        .distinct()
+                        .forEach(line.getErr()::println);
+            }
+            return config;
+        }
+
+        /**
+         * Returns advice on how root can make an unreadable file readable for the node's user. The node must not start
+         * without such a file, because missing logins would lock users out or let strangers in.
+         */
+        static String advice(Problem forbidden) {
+            ServiceUser self = ServiceUser.of(Path.of("/proc/self"));
+            boolean isWholeFile = forbidden.place().path().isEmpty();
+            return self == null || !isWholeFile
+                    ? "note: 'sudo " + programName() + " config check' names the commands that mend this"
+                    : "note: as root: "
+                            + ServiceUser.letRead(
+                                    self.group().getName(),
+                                    Path.of(forbidden.place().source()));
+        }
+
+        private Overrides overrides() {
+            return new Overrides(httpPort, raftDataDir, node.raftBind, node.raftNodes, forceLeadership);
+        }
+    }
+}

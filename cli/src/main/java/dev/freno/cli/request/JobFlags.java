@@ -1,0 +1,82 @@
+package dev.freno.cli.request;
+
+import dev.freno.cli.terminal.Words;
+import dev.freno.server.net.Fields;
+import java.net.HttpURLConnection;
+import picocli.CommandLine.Option;
+
+/** The flags that define a check: {@code --app}, {@code --store} and {@code --low-priority}. */
+public final class JobFlags {
+    private static final String USUAL_TYPE = "mysql";
+
+    @Option(
+            names = {"-a", "--app"},
+            paramLabel = "APP",
+            required = true,
+            description = "Name of the app that wants to write, for example archiver.")
+    private String app = "";
+
+    @Option(
+            names = {"-s", "--store"},
+            paramLabel = "STORE",
+            required = true,
+            description = "Store to write to, for example main1 or postgresql/orders.")
+    private String store = "";
+
+    @Option(names = "--low-priority", description = "Ask with low priority.")
+    private boolean low;
+
+    /** Builds the request for the app and store of these flags, below a route such as {@code /check}. */
+    public NodeRequest target(String path) {
+        return target(path, app, store).with("p", low ? "low" : null);
+    }
+
+    /** Builds the request {@code path/app/type/store}. A store name without a type is taken as a MySQL store. */
+    public static NodeRequest target(String path, String app, String store) {
+        String[] names = store.split("/", 2);
+        return names.length == 1
+                ? new NodeRequest(path, app, USUAL_TYPE, store)
+                : new NodeRequest(path, app, names[0], names[1]);
+    }
+
+    /** Builds the request {@code path/type/store}, for routes that take no app. */
+    public static NodeRequest storeTarget(String path, String store) {
+        return new NodeRequest(path, store.contains("/") ? store.split("/", 2) : new String[] {USUAL_TYPE, store});
+    }
+
+    /** Returns a store's name for display, without the default prefix {@code mysql/}. */
+    public static String displayName(String store) {
+        return store.startsWith(USUAL_TYPE + "/") ? store.substring(USUAL_TYPE.length() + 1) : store;
+    }
+
+    /** Describes a check's answer in one sentence, such as "archiver must wait on main1: …". */
+    public String describeAnswer(Fields answer) {
+        String reason = answer.text("Reason");
+        boolean isAllowed = answer.number("StatusCode", 0) == HttpURLConnection.HTTP_OK;
+        return app + (isAllowed ? " may write to " : " must wait on ") + store + ": " + describeReason(reason, answer)
+                + ".";
+    }
+
+    private static String describeReason(String reason, Fields answer) {
+        String host = answer.text("Host");
+        String blocking = answer.text("BlockingMetricName");
+        if (!blocking.isEmpty() && !blocking.equals(answer.text("MetricName"))) {
+            return "it requires " + blocking + ": " + answer.text("Message");
+        }
+        return switch (reason) {
+            case "OK", "THRESHOLD_EXCEEDED" ->
+                host + " is at " + formatNumber(answer, "Value") + ", the threshold is "
+                        + formatNumber(answer, "Threshold");
+            case "NO_SUCH_STORE" -> "there is no such store";
+            case "APP_DENIED", "EXEMPT" ->
+                "a rule for " + answer.text("Rule") + (reason.equals("EXEMPT") ? " exempts it" : " refuses it")
+                        + (answer.has("RuleReason") ? " (" + answer.text("RuleReason") + ")" : "");
+            default -> answer.text("Message") + (host.isEmpty() ? "" : " (" + host + ")");
+        };
+    }
+
+    private static String formatNumber(Fields answer, String name) {
+        Double number = answer.number(name);
+        return number == null ? "?" : Words.number(number);
+    }
+}

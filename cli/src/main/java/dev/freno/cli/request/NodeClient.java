@@ -1,0 +1,244 @@
+package dev.freno.cli.request;
+
+import dev.freno.server.net.Fields;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A blocking HTTP client for one or more freno nodes. It fails over to the next address, and stays with the node that
+ * answers. Not thread-safe.
+ */
+public final class NodeClient {
+    /** The default request timeout. It allows for a group that needs a few seconds to commit a command. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(6);
+
+    /** The timeout for checks. It is short, because a running job keeps writing while its check is unanswered. */
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
+    private static final int MAX_BYTES = 64 * 1024 * 1024;
+
+    /** The JDK's exception messages for a server that closes the connection without a response. */
+    private static final Set<String> CLOSED = Set.of("Unexpected end of file from server", "Connection reset");
+
+    private final List<String> bases;
+    private final @Nullable String authorization;
+    private final Consumer<HttpsURLConnection> tls;
+    private final String origin;
+    private int current;
+
+    /**
+     * Creates a client without connecting.
+     *
+     * @param bases the base URL of each node, without a trailing slash; at least one
+     * @param authorization the {@code Authorization} header; null for anonymous requests
+     * @param tls configures each HTTPS connection
+     * @param origin a phrase for error messages that says where the addresses came from; may be empty
+     */
+    NodeClient(List<String> bases, @Nullable String authorization, Consumer<HttpsURLConnection> tls, String origin) {
+        this.bases = List.copyOf(bases);
+        this.authorization = authorization;
+        this.tls = tls;
+        this.origin = origin;
+    }
+
+    /**
+     * A node's HTTP response.
+     *
+     * @param body the JSON text as received
+     * @param fields the parsed body
+     */
+    public record NodeAnswer(int httpStatus, String body, Fields fields) {
+        /**
+         * Returns the HTTP status, or the body's {@code StatusCode} if HTTP reports 200, as {@code /explain} does for a
+         * refused app.
+         */
+        public int status() {
+            return httpStatus == 200 ? (int) fields.number("StatusCode", 200) : httpStatus;
+        }
+
+        public boolean isOk() {
+            return status() == 200;
+        }
+    }
+
+    /** Thrown if no freno node answers. The message names the addresses that were tried, and has no final full stop. */
+    public static final class NoAnswerException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NoAnswerException(String message) {
+            super(message);
+        }
+    }
+
+    /** Thrown if a node answers with an HTTP error status instead of the requested data. */
+    public static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private final transient NodeAnswer answer;
+
+        RefusedException(NodeAnswer answer) {
+            super(answer.fields().text("Message"));
+            this.answer = answer;
+        }
+
+        NodeAnswer answer() {
+            return answer;
+        }
+    }
+
+    /** Sends a GET request and returns the parsed body. Throws unless the HTTP status is 200. */
+    public Fields read(String target) throws NoAnswerException, RefusedException {
+        NodeAnswer answer = get(target);
+        if (answer.httpStatus() != 200) {
+            throw new RefusedException(answer);
+        }
+        return answer.fields();
+    }
+
+    /** Sends a GET request, and returns the response whatever its HTTP status. */
+    public NodeAnswer get(String target) throws NoAnswerException {
+        return ask("GET", target, Duration.ZERO);
+    }
+
+    /**
+     * Sends a request, and tries the next node if one does not answer.
+     *
+     * @param method GET, POST or DELETE
+     * @param target the path and query
+     * @param wait how long the node may hold the request; added to the timeout
+     */
+    public NodeAnswer ask(String method, String target, Duration wait) throws NoAnswerException {
+        return callFirstAvailable(base -> {
+            HttpURLConnection connection = connect(base, method, target, limit(target, wait));
+            int status = connection.getResponseCode();
+            try (InputStream body = openBody(connection)) {
+                String text = new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+                Fields fields = Fields.of(text);
+                if (fields == null || (target.startsWith("/check/") && !fields.has("StatusCode"))) {
+                    throw new IOException("what listens there is no freno node: it answers with status " + status);
+                }
+                if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+                    connection.disconnect(); // another node behind the same address may know
+                }
+                return new NodeAnswer(status, text, fields);
+            }
+        });
+    }
+
+    public static Duration limit(String target, Duration wait) {
+        return wait.plus(target.startsWith("/check/") ? CHECK_TIMEOUT : REQUEST_TIMEOUT);
+    }
+
+    /** Switches to the next node's address for later requests. */
+    public void switchToNextNode() {
+        current = (current + 1) % bases.size();
+    }
+
+    /** Sends a HEAD request and returns the HTTP status. */
+    public int status(String target) throws NoAnswerException {
+        return callFirstAvailable(
+                base -> connect(base, "HEAD", target, REQUEST_TIMEOUT).getResponseCode());
+    }
+
+    /**
+     * Opens a streaming response, such as server-sent events.
+     *
+     * @param silence the read timeout
+     * @return the response body; closing it disconnects
+     */
+    public InputStream follow(String target, Duration silence) throws NoAnswerException {
+        return callFirstAvailable(base -> {
+            HttpURLConnection connection = connect(base, "GET", target, silence);
+            int status = connection.getResponseCode();
+            if (status != HttpURLConnection.HTTP_OK) {
+                throw new IOException("it answers with status " + status);
+            }
+            return new FilterInputStream(connection.getInputStream()) {
+                @Override
+                public void close() {
+                    connection.disconnect();
+                }
+            };
+        });
+    }
+
+    private interface NodeCall<T> {
+        T ask(String base) throws IOException;
+    }
+
+    private <T> T callFirstAvailable(NodeCall<T> call) throws NoAnswerException {
+        List<String> failures = new ArrayList<>();
+        for (int tried = 0; tried < bases.size(); tried++) {
+            String base = bases.get(current);
+            try {
+                return call.ask(base);
+            } catch (IOException e) {
+                failures.add(base + " (" + describeFailure(base, e) + ")");
+                switchToNextNode();
+            }
+        }
+        throw new NoAnswerException("no freno node answers at " + String.join(", nor at ", failures) + origin);
+    }
+
+    private static String describeFailure(String base, IOException failure) {
+        return switch (failure) {
+            case ConnectException _ -> "nothing listens there";
+            case UnknownHostException _ -> "there is no such host";
+            case SocketTimeoutException _ -> "it takes too long";
+            case SSLException _ -> {
+                Throwable cause = rootCause(failure);
+                yield (cause instanceof GeneralSecurityException ? "its certificate is not trusted: " : "TLS failed: ")
+                        + cause.getMessage();
+            }
+            // A node that expects TLS closes the connection when it receives plain HTTP.
+            case SocketException _
+            when base.startsWith("http:") && CLOSED.contains(failure.getMessage()) ->
+                failure.getMessage() + "; does it need https?";
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+
+    private static Throwable rootCause(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause == null ? failure : rootCause(cause);
+    }
+
+    private HttpURLConnection connect(String base, String method, String target, Duration limit) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create(base + target).toURL().openConnection();
+        connection.setRequestMethod(method);
+        connection.setInstanceFollowRedirects(false); // a login is for this node alone
+        connection.setConnectTimeout((int) Math.min(CONNECT_LIMIT.toMillis(), limit.toMillis()));
+        connection.setReadTimeout((int) limit.toMillis());
+        if (connection instanceof HttpsURLConnection secured) {
+            tls.accept(secured);
+        }
+        if (authorization != null) {
+            connection.setRequestProperty("Authorization", authorization);
+        }
+        return connection;
+    }
+
+    private static InputStream openBody(HttpURLConnection connection) throws IOException {
+        InputStream error = connection.getErrorStream();
+        return error == null ? connection.getInputStream() : error;
+    }
+}

@@ -1,0 +1,130 @@
+package dev.freno.cli.request;
+
+import dev.freno.cli.command.FrenoCommand;
+import dev.freno.cli.request.NodeClient.NoAnswerException;
+import dev.freno.cli.request.NodeClient.NodeAnswer;
+import dev.freno.cli.request.NodeClient.RefusedException;
+import dev.freno.server.config.PlainText;
+import dev.freno.server.net.Fields;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The base of commands that send requests to a running node. It handles the address, the login and the exit codes. */
+@Command(
+        sortOptions = false,
+        abbreviateSynopsis = true,
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {"0:done", "1:refused", "2:wrong arguments, or a login is missing", "3:no node answers"})
+public abstract class NodeCommand extends FrenoCommand {
+    @ArgGroup(validate = false, heading = "%nNode and login:%n", order = 90)
+    private ServerFlags server = new ServerFlags();
+
+    @Override
+    protected final int run() throws IOException, InterruptedException {
+        try {
+            return run(server.node(spec.commandLine()));
+        } catch (NoAnswerException e) {
+            return failed(NO_ANSWER, e.getMessage() + advice());
+        } catch (RefusedException e) {
+            return failed(exitCodeFor(e.answer()), describeRefusal(e.answer()));
+        } catch (NodeRequest.NameException e) {
+            return failed(MISUSED, String.valueOf(e.getMessage()));
+        }
+    }
+
+    protected abstract int run(NodeClient node) throws IOException, InterruptedException;
+
+    /** Returns the advice that is appended to the error "no freno node answers". */
+    protected String advice() {
+        return ". --server or $FRENO_URL names another";
+    }
+
+    /** Returns a client for a second node, whose URL comes from a flag such as {@code --with} or {@code --from}. */
+    protected final NodeClient otherNode(String flag, String url) {
+        return server.other(spec.commandLine(), flag, url);
+    }
+
+    /**
+     * Fetches {@code /consensus/status} from a second node.
+     *
+     * @param flag the flag with that node's URL, named in the error if the URL lacks a valid login
+     */
+    protected final Fields groupOf(NodeClient other, String flag) throws NoAnswerException, RefusedException {
+        try {
+            return other.read("/consensus/status");
+        } catch (RefusedException e) {
+            if (e.answer().httpStatus() != HttpURLConnection.HTTP_UNAUTHORIZED) {
+                throw e;
+            }
+            String why = PlainText.line(e.answer().fields().text("Message"));
+            throw new ParameterException(
+                    spec.commandLine(),
+                    flag + ": " + why + ". Its URL takes the login: http://NAME:PASSWORD@HOST:PORT",
+                    e);
+        }
+    }
+
+    /** Returns the node's error message, with a hint on how to log in if the node requires a login. */
+    protected static String describeRefusal(NodeAnswer answer) {
+        String message = PlainText.line(answer.fields().text("Message"));
+        if (answer.httpStatus() != 401 || !message.startsWith("log in")) {
+            return message;
+        }
+        return message + ": --user NAME asks for a password, $" + ServerFlags.TOKEN + " holds a token"
+                + (message.endsWith("observe") ? ", and root on the node's own machine needs only --config FILE" : "");
+    }
+
+    /** Maps the status of a node's answer to the command's exit code. */
+    protected static int exitCodeFor(NodeAnswer answer) {
+        return switch (answer.status()) {
+            case 200 -> FINE;
+            case 400, 401, 403 -> MISUSED;
+            default -> FAILED;
+        };
+    }
+
+    /** A command that sends one request to a node, and prints the answer as text or JSON. */
+    public abstract static class Request extends NodeCommand {
+        @Option(names = "--json", order = 50, description = "Print the node's answer as JSON.")
+        private boolean json;
+
+        protected abstract NodeRequest target();
+
+        /** Returns the request to send. Commands override this if they must query the node to build the request. */
+        protected NodeRequest target(NodeClient node) throws IOException {
+            return target();
+        }
+
+        /** Prints the node's answer in human-readable form. */
+        protected abstract void show(Fields answer, PrintWriter out);
+
+        /** Prints additional output that needs a further request to the node. Does nothing by default. */
+        protected void showMore(NodeClient node, PrintWriter out) throws NoAnswerException {}
+
+        /** Whether the answer contains the data that {@link #show} prints, and not just an error message. */
+        protected boolean hasPrintableResult(NodeAnswer answer) {
+            return answer.httpStatus() == 200;
+        }
+
+        @Override
+        protected final int run(NodeClient node) throws IOException {
+            NodeRequest target = target(node);
+            NodeAnswer answer = node.ask(target.method, target.toString(), Duration.ZERO);
+            if (json) {
+                programOut().print(answer.body());
+            } else if (hasPrintableResult(answer)) {
+                show(answer.fields(), out());
+                showMore(node, out());
+            } else {
+                throw new RefusedException(answer);
+            }
+            return exitCodeFor(answer);
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package dev.freno.cli.rules;
+
+import dev.freno.cli.request.NodeCommand.Request;
+import dev.freno.cli.request.NodeRequest;
+import dev.freno.cli.terminal.Words;
+import dev.freno.server.net.Fields;
+import java.io.PrintWriter;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** The commands that set and remove rules: throttles, exemptions and skipped hosts. */
+public final class RuleCommands {
+    private RuleCommands() {}
+
+    /**
+     * The base of commands that set or remove a rule and print the node's confirmation. Omitted options get the node's
+     * defaults.
+     */
+    abstract static class RuleCommand extends Request {
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason, shown by freno events and the page.")
+        private @Nullable String reason;
+
+        final NodeRequest target(String method, String path, String name, @Nullable Duration time) {
+            return new NodeRequest(path, name)
+                    .withMethod(method)
+                    .with("ttlMinutes", time == null ? null : roundUpToMinutes(time))
+                    .with("reason", reason);
+        }
+
+        /**
+         * Rounds {@code --for} up to whole minutes, the node's unit. A time below one second is rejected as a typo; 0
+         * means no expiry.
+         */
+        private long roundUpToMinutes(Duration time) {
+            long millis = time.toMillis();
+            if (millis > 0 && time.toSeconds() == 0) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--for %1$dms is less than a second. For minutes, write --for %1$dm".formatted(millis));
+            }
+            return time.plusSeconds(59).toMinutes();
+        }
+
+        @Override
+        protected final void show(Fields answer, PrintWriter out) {
+            out.println(Words.local(answer.text("Done")));
+            if (answer.has("Warning")) {
+                out.flush();
+                tell("warning: " + answer.text("Warning"));
+            }
+        }
+    }
+
+    /** The base of {@code freno skip-host} and {@code freno recover-host}. */
+    abstract static class HostRuleCommand extends RuleCommand {
+        /**
+         * Builds the {@code /skip-host} request, without the store's type: {@code db1@postgresql/orders} becomes
+         * {@code db1@orders}.
+         */
+        final NodeRequest target(String method, String host, @Nullable Duration time) {
+            return target(method, "/skip-host", host.replaceFirst("@[^/]*/", "@"), time);
+        }
+    }
+
+    /** The base of commands that throttle or exempt an app, on all stores or on one. */
+    abstract static class AppRuleCommand extends RuleCommand {
+        @Parameters(
+                paramLabel = "APP",
+                description =
+                        "Name of the app, for example archiver; all for every app that has no such rule of its own.")
+        private String app = "";
+
+        @Option(
+                names = {"-s", "--store"},
+                paramLabel = "STORE",
+                description = "Only on this store.")
+        private @Nullable String store;
+
+        /**
+         * Builds the request for an app's rule. The store's type is removed, because rules name stores without a type.
+         */
+        final NodeRequest target(String method, String path, @Nullable Duration time) {
+            String name = store == null ? null : store.substring(store.indexOf('/') + 1);
+            if (name != null
+                    && name.isBlank()) { // as of a script whose variable is not set; the node would take it for all
+                // An empty --store often comes from an unset shell variable. The node would apply the rule to all
+                // stores.
+                throw new NodeRequest.NameException("");
+            }
+            return target(method, path, app, time).with("store_name", name);
+        }
+    }
+
+    @Command(description = "Hold an app: refuse all of its checks, or a share.")
+    public static final class Throttle extends AppRuleCommand {
+        @Option(
+                names = "--for",
+                paramLabel = "TIME",
+                description = "How long, for example 30m; 0 for no end (default: DefaultThrottleTTLMinutes of the node,"
+                        + " usually 1h; with only --ratio, a throttle in force keeps its end).")
+        private @Nullable Duration time;
+
+        @Option(
+                names = "--ratio",
+                paramLabel = "RATIO",
+                description = "Share of its checks to refuse, from 0 to 1 (default: 1).")
+        private @Nullable String ratio;
+
+        /**
+         * Sends ratio 1 if only {@code --for} is given. Otherwise an existing partial throttle would keep its ratio.
+         */
+        @Override
+        protected NodeRequest target() {
+            return target("POST", "/throttle-app", time).with("ratio", ratio == null && time != null ? "1" : ratio);
+        }
+    }
+
+    @Command(description = "End a throttle.")
+    public static final class Unthrottle extends AppRuleCommand {
+        @Override
+        protected NodeRequest target() {
+            return target("DELETE", "/throttle-app", null);
+        }
+    }
+
+    @Command(description = {"Let an app write although a store is behind.", "All other apps keep waiting."})
+    public static final class Exempt extends AppRuleCommand {
+        @Option(
+                names = "--for",
+                paramLabel = "TIME",
+                description = "How long, for example 10m; at most 24h (default: 30m).")
+        private @Nullable Duration time;
+
+        @Override
+        protected NodeRequest target() {
+            return target("POST", "/exempt-app", time);
+        }
+    }
+
+    @Command(description = "End an exemption.")
+    public static final class Unexempt extends AppRuleCommand {
+        @Override
+        protected NodeRequest target() {
+            return target("DELETE", "/exempt-app", null);
+        }
+    }
+
+    @Command(description = "Leave out a host, for example during maintenance.")
+    public static final class SkipHost extends HostRuleCommand {
+        @Parameters(
+                paramLabel = "HOST",
+                description = "Host, or HOST:PORT; HOST@STORE leaves it out of one store only.")
+        private String host = "";
+
+        @Option(names = "--for", paramLabel = "TIME", description = "How long, for example 30m (default: 1h).")
+        private @Nullable Duration time;
+
+        @Override
+        protected NodeRequest target() {
+            return target("POST", host, time);
+        }
+    }
+
+    @Command(description = "Include a skipped host again.")
+    public static final class RecoverHost extends HostRuleCommand {
+        @Parameters(paramLabel = "HOST", description = "Host, as it was skipped.")
+        private String host = "";
+
+        @Override
+        protected NodeRequest target() {
+            return target("DELETE", host, null);
+        }
+    }
+}

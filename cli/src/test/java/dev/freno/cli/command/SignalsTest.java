@@ -1,0 +1,36 @@
+package dev.freno.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** "freno config reload" ran the program {@code kill}, which small systems and the container image do not have. */
+class SignalsTest {
+    private static final int ENDED_BY_SIGHUP = 128 + 1;
+
+    @Test
+    void hangUp_toAProcess_reachesIt() throws IOException, InterruptedException {
+        // Under nohup, and so under some test runs, the signal would be ignored.
+        Process process = new ProcessBuilder("env", "--default-signal=HUP", "cat").start();
+        try {
+            Signals.hangUp(process.pid());
+
+            assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(process.exitValue()).isEqualTo(ENDED_BY_SIGHUP);
+            assertThatThrownBy(() -> Signals.hangUp(process.pid())).hasMessageContaining("no process " + process.pid());
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 0, 1L << 32})
+    void hangUp_toManyAtOnce_isRefused(long process) {
+        assertThatThrownBy(() -> Signals.hangUp(process)).hasMessageContaining("no process " + process);
+    }
+}

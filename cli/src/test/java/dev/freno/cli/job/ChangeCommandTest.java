@@ -1,0 +1,71 @@
+package dev.freno.cli.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.CommandNode;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ChangeCommandTest {
+    /** Each form needs all of its parts, and takes none of another one. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--delete-from orders | --where is missing: which rows of orders are to be deleted?",
+                "--update orders --where old | --set is missing",
+                "--update orders --set a=1 | --where is missing: which rows of orders are to be changed?",
+                "--update orders --set a=1 --where old --move-to archive | --move-to is only for --delete-from",
+                "--delete-from orders --where old --set a=1 | --set is only for --update",
+                "--delete-from orders --update orders --where old | use one of --delete-from, --update and a statement",
+                "--where old | say what to do",
+                "--file no-such.sql | there is no file no-such.sql",
+                "--file a.sql DELETE | either one script",
+                "purge.sql | write --file before it",
+                "--at-most -1 DELETE | cannot be negative",
+            })
+    void change_withPartsOfAForm_saysWhatIsMissing(String options, String message) {
+        String[] arguments = ("change --database mysql://job@127.0.0.1:1/shop " + options).split(" ");
+        assertThat(CommandNode.runWithoutServer(arguments).toString()).contains(message);
+    }
+
+    @Test
+    void change_withALoginPath_saysWhatToUseInstead() {
+        assertThat(run(new String[] {"change", "--login-path=purge"}, "DELETE FROM t WHERE {chunk}"))
+                .contains("--login-path is not supported", "--defaults-file");
+    }
+
+    private static String run(String[] options, String statement) {
+        return CommandNode.runWithoutServer(
+                        Stream.concat(Stream.of(options), Stream.of(statement)).toArray(String[]::new))
+                .toString();
+    }
+
+    /** The message had the password of the service in it. */
+    @Test
+    void change_withoutAStore_asksForItWithoutThePassword() {
+        String[] job = {
+            "change",
+            "--database",
+            "mysql://job@db1/shop",
+            "--delete-from",
+            "t",
+            "--where",
+            "old",
+            "--freno",
+            "http://job:secret@freno:9777"
+        };
+        assertThat(CommandNode.runWithoutServer(job).toString())
+                .contains("--store is missing")
+                .doesNotContain("secret");
+    }
+
+    /** The job watched the replicas instead, and did not say so. */
+    @Test
+    void change_withAStoreButNoService_isRefused() {
+        String[] job = {"change", "--database", "mysql://job@db1/shop", "--store", "main1"};
+        assertThat(run(job, "DELETE FROM t WHERE {chunk}")).contains("--store: only with --freno");
+    }
+}

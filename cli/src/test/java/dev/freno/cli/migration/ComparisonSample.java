@@ -1,0 +1,43 @@
+package dev.freno.cli.migration;
+
+import dev.freno.cli.Freno;
+import dev.freno.cli.migration.Comparison.ComparedAnswer;
+import dev.freno.cli.migration.Comparison.Level;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine;
+
+/** Produces the output of {@code freno compare} that the manual shows, without waiting for a minute. */
+public final class ComparisonSample {
+    private ComparisonSample() {}
+
+    private static ComparedAnswer measured(int status, double value) {
+        return new ComparedAnswer(status, new Level(value, 1), "", "");
+    }
+
+    /**
+     * Returns the output for a minute in which only the other node throttles one app, and in which the lag rises six
+     * times, each time noticed first by the other node.
+     */
+    public static String print(String otherUrl) {
+        Comparison any = new Comparison("freno-compare", "mysql/orders", false, false);
+        Comparison other = new Comparison("freno-compare", "mysql/users", false, false);
+        Comparison report = new Comparison("report", "mysql/orders", true, false);
+        for (int i = 0; i < 120; i++) {
+            Duration at = Duration.ofMillis(500L * i);
+            boolean isSeenThere = i % 20 == 10;
+            any.add(at, measured(200, 0.735), isSeenThere ? measured(429, 6.134) : measured(200, 0.735));
+            other.add(at, measured(429, 1.5), measured(429, 1.5));
+            report.add(at, measured(200, 0.053), new ComparedAnswer(417, null, "App denied", ""));
+        }
+        StringWriter out = new StringWriter();
+        CommandLine line = Freno.commandLine();
+        line.setOut(new PrintWriter(out, true));
+        line.parseArgs("compare", "--with", otherUrl);
+        CompareCommand command = line.getSubcommands().get("compare").getCommand();
+        command.show(List.of(any, other, report), Duration.ofMinutes(1), 3);
+        return out.toString();
+    }
+}

@@ -1,0 +1,79 @@
+package dev.freno.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.migration.Comparison.ComparedAnswer;
+import dev.freno.cli.migration.Comparison.Difference;
+import dev.freno.cli.migration.Comparison.Level;
+import java.time.Duration;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+class ComparisonTest {
+    private static final ComparedAnswer FINE = measured(200, 0.9);
+    private static final ComparedAnswer BEHIND = measured(429, 1.1);
+    private static final ComparedAnswer DENIED = new ComparedAnswer(417, null, "App denied", "");
+
+    private static ComparedAnswer measured(int status, double value) {
+        return new ComparedAnswer(status, new Level(value, 1), status == 200 ? "" : "Threshold exceeded", "");
+    }
+
+    /** One that answers 200 here, and there what the function says, each half second for ten seconds. */
+    private static Comparison compare(Comparison comparison, ComparedAnswer here, IntFunction<ComparedAnswer> there) {
+        for (int i = 0; i < 20; i++) {
+            comparison.add(Duration.ofMillis(500L * i), here, there.apply(i));
+        }
+        return comparison;
+    }
+
+    private static Comparison ofAny(boolean isByChance) {
+        return new Comparison("any", "mysql/main1", false, isByChance);
+    }
+
+    private static Comparison aboutRules() {
+        return new Comparison("report", "mysql/main1", true, false);
+    }
+
+    @Test
+    void difference_whereOneSeesItBeforeTheOther_isOfMoments() {
+        Comparison comparison = compare(ofAny(false), FINE, i -> i == 3 || i == 10 || i == 11 ? BEHIND : FINE);
+        assertThat(comparison.isLasting()).isFalse();
+        assertThat(comparison.differences().count).isEqualTo(2);
+        assertThat(comparison.differences().longest).isEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void difference_thatStaysForSeconds_isLasting() {
+        Comparison comparison = compare(ofAny(false), FINE, i -> i >= 5 && i < 12 ? BEHIND : FINE);
+        assertThat(comparison.isLasting()).isTrue();
+        assertThat(comparison.differences().longest).isEqualTo(Duration.ofMillis(3500));
+    }
+
+    @Test
+    void values_thatAreFarApartForAMoment_areNoDifference() {
+        assertThat(compare(ofAny(false), FINE, i -> i == 3 ? measured(200, 0.1) : FINE)
+                        .isDifferent())
+                .isFalse();
+        assertThat(compare(ofAny(false), FINE, i -> measured(200, 0.1)).isLasting())
+                .isTrue();
+    }
+
+    @Test
+    void refusal_byARuleThatRefusesAShare_isNoDifference() {
+        assertThat(compare(ofAny(true), FINE, i -> DENIED).isDifferent()).isFalse();
+        assertThat(compare(ofAny(false), FINE, i -> DENIED).isLasting()).isTrue();
+    }
+
+    @Test
+    void question_aboutRules_doesNotMindTheStore() {
+        assertThat(compare(aboutRules(), FINE, i -> BEHIND).isDifferent()).isFalse();
+        assertThat(compare(aboutRules(), FINE, i -> DENIED).isLasting()).isTrue();
+    }
+
+    @Test
+    void difference_whenANodeIsSilent_saysWhich() {
+        Comparison comparison = compare(ofAny(false), FINE, i -> ComparedAnswer.NONE);
+        assertThat(comparison.differences().example)
+                .isEqualTo(new Difference(FINE, ComparedAnswer.NONE, "there: no answer"));
+    }
+}

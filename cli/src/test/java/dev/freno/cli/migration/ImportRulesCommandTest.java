@@ -1,0 +1,138 @@
+package dev.freno.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.CommandNode;
+import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.FakeFreno;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ImportRulesCommandTest {
+    private static final String NEVER = "0001-01-01T00:00:00Z";
+
+    private final FakeFreno original = FakeFreno.original();
+    private final FakeFreno ours = FakeFreno.ours();
+
+    @AfterEach
+    void close() {
+        original.close();
+        ours.close();
+    }
+
+    private Outcome run(String... more) {
+        String[] arguments = new String[5 + more.length];
+        System.arraycopy(
+                new String[] {"import-rules", "--server", ours.url(), "--from", original.url()}, 0, arguments, 0, 5);
+        System.arraycopy(more, 0, arguments, 5, more.length);
+        return CommandNode.runWithoutServer(arguments);
+    }
+
+    /** As the original writes it: with nanoseconds and its own offset. */
+    private static String inMinutes(double minutes) {
+        Instant end = Instant.now().plusNanos((long) (minutes * 60e9));
+        return OffsetDateTime.ofInstant(end, ZoneOffset.ofHours(2)).toString();
+    }
+
+    private void throttlesAndSkips() {
+        original.says("/throttled-apps", """
+                {"archiver":{"ExpireAt":"%s","Ratio":0.25},"batch/main1":{"ExpireAt":"%s","Ratio":1},
+                 "all":{"ExpireAt":"%s","Ratio":1}}""".formatted(inMinutes(30.5), NEVER, NEVER));
+        original.says("/skipped-hosts", "{\"db9\":\"" + inMinutes(90.5) + "\"}");
+    }
+
+    @Test
+    void import_ofRules_keepsRatioStoreAndEnd() {
+        throttlesAndSkips();
+        Outcome outcome = run();
+        String reason = "&reason=taken%20over%20from%20" + URLEncoder.encode(original.url(), StandardCharsets.UTF_8);
+        assertThat(ours.commands())
+                .containsExactly(
+                        "POST /throttle-app/archiver?ttlMinutes=30&ratio=0.25" + reason,
+                        "POST /throttle-app/batch?ttlMinutes=0&ratio=1.0&store_name=main1" + reason,
+                        "POST /skip-host/db9?ttlMinutes=90" + reason);
+        assertThat(outcome.exitCode()).isZero();
+        assertThat(outcome.out().lines())
+                .startsWith("3 rules taken over from " + original.url() + ".")
+                .anyMatch(
+                        line -> line.matches("all .* no: there it is an app of that name, here it would be every app"));
+    }
+
+    /** The alert's rule was taken over for good, and hid that of the operator. */
+    @Test
+    void import_fromOneOfOurs_leavesOutWhatAlertsHold() {
+        String held = """
+                {"App":"archiver","Alert":"1f","Ratio":1,"ExpireAt":"%s","Reason":"alert A"}""".formatted(inMinutes(9.5));
+        ours.says("/rules", "{\"Throttles\":[" + held + "]}");
+        try (FakeFreno other = FakeFreno.ours()) {
+            other.says("/rules", """
+                    {"Throttles":[%s,{"App":"archiver","Ratio":0.4,"ExpireAt":"%s","Reason":"index"}],
+                     "SkippedHosts":[{"Host":"db9","ExpireAt":"%s","Reason":"rebuilt"}]}""".formatted(held, NEVER, inMinutes(90.5)));
+            Outcome outcome =
+                    CommandNode.runWithoutServer("import-rules", "--server", ours.url(), "--from", other.url());
+            assertThat(ours.commands())
+                    .containsExactly(
+                            "POST /throttle-app/archiver?ttlMinutes=0&ratio=0.4&reason=index",
+                            "POST /skip-host/db9?ttlMinutes=90&reason=rebuilt");
+            assertThat(outcome.out()).startsWith("2 rules taken over").contains("no: an alert holds it");
+        }
+    }
+
+    @Test
+    void import_asDryRun_changesNothing() {
+        throttlesAndSkips();
+        assertThat(run("--dry-run").out()).startsWith("3 rules would be taken over");
+        assertThat(run("--dry-run", "--json").out()).startsWith("{\"DryRun\":true,\"Rules\":[{\"App\":\"all\"");
+        assertThat(ours.commands()).isEmpty();
+    }
+
+    @Test
+    void import_whenTheNodeRefusesARule_saysWhyAndTakesTheOthers() {
+        throttlesAndSkips();
+        ours.refuses("archiver", "too many rules");
+        Outcome outcome = run();
+        assertThat(outcome.exitCode()).isEqualTo(1);
+        assertThat(outcome.out()).startsWith("2 rules taken over").contains("no: too many rules");
+        assertThat(ours.commands()).hasSize(3);
+    }
+
+    @Test
+    void import_fromWhereNobodyAnswers_namesTheAddress() {
+        Outcome outcome =
+                CommandNode.runWithoutServer("import-rules", "--server", ours.url(), "--from", "http://127.0.0.1:1");
+        assertThat(outcome.exitCode()).isEqualTo(3);
+        assertThat(outcome.err()).contains("http://127.0.0.1:1 (nothing listens there)", "--from");
+    }
+
+    /** The error recommended flags that give a login to the other node only. */
+    @Test
+    void import_fromANodeThatWantsALogin_saysWhereToPutIt() {
+        original.wantsLogin("/consensus/status");
+        Outcome outcome = run();
+        assertThat(outcome.exitCode()).isEqualTo(2);
+        assertThat(outcome.err())
+                .startsWith("--from: log in as somebody who may observe. ")
+                .contains("http://NAME:PASSWORD@")
+                .doesNotContain("--user");
+    }
+
+    @Test
+    void import_fromWhatIsNoAddress_isRefused() {
+        Outcome outcome = CommandNode.runWithoutServer("import-rules", "--from", "old:8087");
+        assertThat(outcome.exitCode()).isEqualTo(2);
+        assertThat(outcome.err()).startsWith("--from: 'old:8087' is no address");
+    }
+
+    /** Without http://, the login was shown. */
+    @Test
+    void import_fromWhatIsNoAddress_hidesItsLogin() {
+        assertThat(CommandNode.runWithoutServer("import-rules", "--from", "job:secret@old:8087")
+                        .err())
+                .startsWith("--from: 'old:8087' is no address");
+    }
+}

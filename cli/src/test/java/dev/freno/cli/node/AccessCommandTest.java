@@ -1,0 +1,220 @@
+package dev.freno.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.Freno;
+import dev.freno.server.Features;
+import dev.freno.server.access.Credentials;
+import dev.freno.server.config.AccessLevel;
+import dev.freno.server.config.AccessSettings;
+import dev.freno.server.config.ConfigLoader;
+import dev.freno.server.config.ConfigLoader.ConfigResult;
+import dev.freno.server.config.ConfigLoader.ConfigSources;
+import dev.freno.server.config.ConfigLoader.Overrides;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.SequenceInputStream;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
+import picocli.CommandLine;
+
+class AccessCommandTest {
+    @TempDir
+    private Path directory;
+
+    private final InputStream in = System.in;
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+    private Path config;
+    private Path file;
+
+    @BeforeEach
+    void write() throws IOException {
+        file = directory.resolve("access.json");
+        config = Files.writeString(directory.resolve("freno.json"), """
+            // Ours.
+            {"RaftDataDir": "%s", "Anonymous": "ask", "AccessFile": "%s"}
+            """.formatted(directory.resolve("raft"), file));
+    }
+
+    @AfterEach
+    void restore() {
+        System.setIn(in);
+    }
+
+    private CommandLine line() {
+        return Freno.commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
+    }
+
+    private int run(String... args) {
+        out.getBuffer().setLength(0);
+        err.getBuffer().setLength(0);
+        return line().execute(args);
+    }
+
+    private int runWith(String input, String... args) {
+        System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+        return run(args);
+    }
+
+    private AccessSettings read() {
+        ConfigResult result = ConfigLoader.load(ConfigSources.only(config), Overrides.NONE, Map.of(), Features.PLUGINS);
+        assertThat(result).isInstanceOf(ConfigResult.Loaded.class);
+        return ((ConfigResult.Loaded) result).config().access();
+    }
+
+    private String at() {
+        return "--config=" + config;
+    }
+
+    @Test
+    void addUser_whoseFileIsMissing_makesItForItsUserOnly() throws IOException {
+        assertThat(runWith("secret\n", "access", "add-user", "alice", at())).isZero();
+        assertThat(err.toString()).contains("alice may operate.", "Written to " + file, "within seconds");
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(read().users())
+                .hasEntrySatisfying("alice", user -> assertThat(user.level()).isEqualTo(AccessLevel.OPERATE));
+        assertThat(Files.readString(file)).doesNotContain("secret");
+    }
+
+    @Test
+    void addToken_printsItAloneAndKeepsItsHash() throws IOException {
+        assertThat(run("access", "add-token", "job", "--app", "archiver", "--app", "copy", at()))
+                .isZero();
+        String token = out.toString().strip();
+        assertThat(token).matches("freno_[\\w-]{43}");
+        assertThat(Files.readString(file)).doesNotContain(token);
+        assertThat(read().tokens())
+                .containsEntry(
+                        "job",
+                        new AccessSettings.Token(
+                                Credentials.hashToken(token), AccessLevel.ASK, Set.of("archiver", "copy")));
+    }
+
+    @Test
+    void list_showsWhoMayDoWhatAndNoHash() {
+        run("access", "add-token", "job", "--app", "archiver", at());
+        runWith("secret", "access", "add-user", "bob", "--level", "observe", at());
+        assertThat(run("access", "list", at())).isZero();
+        assertThat(out).hasToString("""
+            NAME       LOGS IN BY  MAY      FOR
+            everybody  -           ask
+            bob        password    observe
+            job        token       ask      archiver
+            """);
+    }
+
+    @Test
+    void remove_ofAKnownName_leavesTheOthers() {
+        run("access", "add-token", "job", at());
+        run("access", "add-token", "other", at());
+        assertThat(run("access", "remove", "job", at())).isZero();
+        assertThat(read().tokens()).containsOnlyKeys("other");
+        assertThat(run("access", "remove", "job", at())).isEqualTo(1);
+        assertThat(err.toString()).contains("there is no 'job'");
+    }
+
+    /** It wrote to the process's own output then. */
+    @Test
+    @ResourceLock(Resources.SYSTEM_ERR)
+    void command_whileAnotherThreadReplacesTheErrorOutput_writesWhereItWasTold() {
+        PrintStream real = System.err;
+        CommandLine line = line();
+        System.setErr(new PrintStream(OutputStream.nullOutputStream()));
+        try {
+            assertThat(line.execute("access", "remove", "nobody", at())).isEqualTo(1);
+        } finally {
+            System.setErr(real);
+        }
+        assertThat(err.toString()).contains("there is no 'nobody'");
+    }
+
+    @Test
+    void change_withoutAnAccessFile_saysTheLineToAdd() throws IOException {
+        Files.writeString(config, "{}");
+        assertThat(run("access", "add-token", "job", at())).isEqualTo(1);
+        assertThat(err.toString())
+                .contains("\n  \"AccessFile\": \"" + directory.resolve("freno.access.json") + "\",\n");
+        assertThat(out.toString()).isEmpty();
+    }
+
+    @Test
+    void change_thatMakesNoSense_changesNothing() {
+        assertThat(run("access", "add-token", "a:b", at())).isEqualTo(2);
+        assertThat(err.toString()).contains("'a:b' is no name");
+        assertThat(run("access", "add-token", "a\u009bb", at())).isEqualTo(2);
+        assertThat(err.toString()).contains("'a?b' is no name");
+        assertThat(run("access", "add-user", "a", "--level", "all", at())).isEqualTo(2);
+        assertThat(err.toString()).contains("'all' is none of");
+        assertThat(runWith("\n", "access", "add-user", "a", at())).isEqualTo(1);
+        assertThat(err.toString()).contains("the password is empty");
+        assertThat(file).doesNotExist();
+    }
+
+    /** The command succeeded, and the node refused the file: it did not start again. */
+    @Test
+    void add_ofANameThatIsAnotherKindOfLogin_changesNothing() throws IOException {
+        runWith("secret", "access", "add-user", "alice", at());
+        run("access", "add-token", "job", at());
+        String before = Files.readString(file);
+
+        assertThat(run("access", "add-token", "alice", at())).isEqualTo(1);
+        assertThat(err.toString()).contains("there is a user called 'alice'");
+        assertThat(run("access", "add-token", "alice", "--file", file.toString()))
+                .isEqualTo(1);
+        assertThat(runWith("secret", "access", "add-user", "job", at())).isEqualTo(1);
+        assertThat(err.toString()).contains("there is a token called 'job'");
+        assertThat(file).hasContent(before);
+    }
+
+    /** The same, with the user in the configuration itself, of which something else is wrong here. */
+    @Test
+    void addToken_ofAUserInTheConfiguration_changesNothing() throws IOException {
+        Files.writeString(config, """
+            {"ListenPort": "${NONE}", "AccessFile": "%s", "basic_auth_users": {"alice": "x"}}
+            """.formatted(file));
+
+        assertThat(run("access", "add-token", "alice", at())).isEqualTo(1);
+        assertThat(err.toString()).contains("there is a user called 'alice'");
+        assertThat(run("access", "add-token", "alice", at(), "--file", file.toString()))
+                .as("the file was looked at alone")
+                .isEqualTo(1);
+        assertThat(file).doesNotExist();
+    }
+
+    /** It waited for the end of its input. */
+    @Test
+    void addUser_withoutATerminal_readsOneLine() {
+        System.setIn(new SequenceInputStream(
+                new ByteArrayInputStream("secret\r\n".getBytes(StandardCharsets.UTF_8)), new InputStream() {
+                    @Override
+                    public int read() {
+                        throw new AssertionError("it reads on");
+                    }
+                }));
+        assertThat(run("access", "add-user", "alice", at())).isZero();
+    }
+
+    @Test
+    void change_ofAFileThatCannotBeWritten_saysWhichAndWhy() {
+        String nowhere = directory.resolve("none").resolve("access.json").toString();
+        assertThat(run("access", "add-token", "job", "--file", nowhere)).isEqualTo(1);
+        assertThat(err.toString()).contains("cannot be changed", "NoSuchFile", "/none/");
+        assertThat(out.toString()).isEmpty();
+    }
+}

@@ -1,0 +1,46 @@
+package dev.freno.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.server.config.GroupSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DataOwnerTest {
+    @TempDir
+    private Path directory;
+
+    private GroupSettings group(boolean forced) {
+        return new GroupSettings.Raft("127.0.0.1:10008", List.of("127.0.0.1:10008"), directory, forced);
+    }
+
+    /** Of whoever runs this test, or of another one if that is root. */
+    private String makeData() throws IOException {
+        Path file = Files.createFile(directory.resolve("freno.lock"));
+        if (Files.getOwner(file).getName().equals("root")) {
+            Files.setAttribute(file, "unix:uid", 1);
+        }
+        return Files.getOwner(file).getName();
+    }
+
+    /** What it left there kept the service from starting again. */
+    @Test
+    void refusal_ofRootWithTheDataOfAnother_namesTheCommand() throws IOException {
+        String owner = makeData();
+
+        assertThat(ServiceUser.refusal(group(false), "root"))
+                .contains(directory + " belongs to " + owner)
+                .contains("sudo -u " + owner + " ");
+        assertThat(ServiceUser.refusal(group(true), "root")).contains("\"ForceLeadership\": true");
+    }
+
+    @Test
+    void refusal_ofAnotherUserOrWithoutData_isNone() throws IOException {
+        assertThat(ServiceUser.refusal(group(false), "root")).isNull();
+        assertThat(ServiceUser.refusal(group(false), makeData())).isNull();
+    }
+}

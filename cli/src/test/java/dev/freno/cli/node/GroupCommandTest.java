@@ -1,0 +1,38 @@
+package dev.freno.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.FakeFreno;
+import dev.freno.server.access.LocalAccess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class GroupCommandTest {
+    @TempDir
+    private Path directory;
+
+    /** The group of the node on this machine was shown, with exit code 0, although flags named another one. */
+    @Test
+    void status_ofAGroupThatFlagsName_doesNotAskTheNodeOfTheConfiguration() throws Exception {
+        String config = Files.writeString(
+                        directory.resolve("freno.json"), "{\"RaftDataDir\": \"%s\"}".formatted(directory))
+                .toString();
+        try (FakeFreno node = FakeFreno.ours().says("/group", "{\"Nodes\": [{\"Name\": \"n1:10008\"}]}");
+                AutoCloseable written = new LocalAccess(node.url(), "secret").write(directory)) {
+            assertThat(written).isNotNull();
+            assertThat(nodes("--config", config)).isEqualTo(1);
+            assertThat(nodes("--config", config, "--raft-bind", "n2:10008")).isZero();
+            assertThat(nodes("--config", config, "--raft-nodes", "n2:10008,n3:10008"))
+                    .isZero();
+        }
+    }
+
+    private static int nodes(String... flags) {
+        return GroupCommand.askNode(CommandLine.populateCommand(new NodeFlags(), flags))
+                .all("Nodes")
+                .size();
+    }
+}

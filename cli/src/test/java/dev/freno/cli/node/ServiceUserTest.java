@@ -1,0 +1,154 @@
+package dev.freno.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.Freno;
+import dev.freno.server.config.Problem;
+import dev.freno.server.config.Problem.Place;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What root leaves for the node's user. Where the tests run as somebody else, that one plays the node's user. */
+class ServiceUserTest {
+    private static final String NOBODY = "nobody";
+
+    private Path directory;
+    private Path data;
+    private Path config;
+    private Path access;
+
+    /** Not where tests have their files, since nobody else may get there. */
+    @BeforeEach
+    void create() throws IOException {
+        directory = Files.createTempDirectory(Path.of("/tmp"), "freno-test-");
+        allow(directory, "rwxr-xr-x");
+        data = Files.createDirectory(directory.resolve("data"));
+        access = directory.resolve("access.json");
+        config = Files.writeString(
+                directory.resolve("freno.json"),
+                "{\"Anonymous\": \"ask\", \"RaftDataDir\": \"%s\", \"AccessFile\": \"%s\"}".formatted(data, access));
+        allow(config, "rw-r--r--");
+        if (ServiceUser.isRoot()) {
+            UserPrincipal nobody =
+                    directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(NOBODY);
+            Files.setOwner(data, nobody);
+        }
+    }
+
+    @AfterEach
+    void delete() throws IOException {
+        for (Path file : List.of(access, config, data, directory)) {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private static void allow(Path path, String permissions) throws IOException {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+    }
+
+    private static String run(int exitCode, String... words) {
+        StringWriter said = new StringWriter();
+        PrintWriter out = new PrintWriter(said, true);
+        assertThat(Freno.commandLine(words).setOut(out).setErr(out).execute(words))
+                .as(said.toString())
+                .isEqualTo(exitCode);
+        return said.toString();
+    }
+
+    /** The new file was root's alone: logins were refused, and the node did not start again. */
+    @Test
+    void accessFile_thatIsNew_canBeReadByTheNode() throws IOException {
+        String said = run(0, "access", "add-token", "job", "--config", config.toString());
+        ServiceUser node = Objects.requireNonNull(ServiceUser.of(data));
+        assertThat(node.problems(List.of(access, config), List.of(data))).isEmpty();
+        assertThat(run(0, "config", "check", config.toString())).contains("fine");
+        if (ServiceUser.isRoot()) {
+            assertThat(said).contains("so that the node can read it");
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(access)))
+                    .isEqualTo("rw-r-----");
+        } else {
+            assertThat(said).contains("Only " + System.getProperty("user.name"), "&& chmod 640 " + access);
+        }
+    }
+
+    /** It said that all was fine, as root sees it. */
+    @Test
+    void configCheck_whereTheNodeMayNotReadAFile_saysWhoAndHowToMendIt() throws IOException {
+        run(0, "access", "add-token", "job", "--config", config.toString());
+        allow(access, "---------");
+        assertThat(run(1, "config", "check", config.toString()))
+                .contains(access.toString(), ServiceUser.isRoot() ? "user nobody may not read" : "not allowed to user");
+        ServiceUser node = Objects.requireNonNull(ServiceUser.of(data));
+        assertThat(node.problems(List.of(access), List.of()))
+                .singleElement()
+                .asString()
+                .endsWith("may not read " + access + ": chgrp " + node.group().getName() + " " + access
+                        + " && chmod 640 " + access);
+        allow(data, "r-x------");
+        assertThat(node.problems(List.of(config), List.of(data)))
+                .singleElement()
+                .asString()
+                .contains("may not write " + data + ": chown -R " + node.user().getName());
+    }
+
+    /** A draft in /root was not checked, and the advice was to let everybody enter there. */
+    @Test
+    void configCheck_ofADraftThatOnlyRootMayRead_isFine() throws IOException {
+        run(0, "access", "add-token", "job", "--config", config.toString());
+        allow(config, "rw-------");
+        assertThat(run(0, "config", "check", config.toString()))
+                .contains("fine")
+                .doesNotContain("chmod");
+    }
+
+    /** It said "fine" for a directory that root had created, and the service could not write to it. */
+    @Test
+    void of_anInstalledNodeWhoseDataIsOfRoot_isTheUserOfTheUnit() throws IOException {
+        Path unit = Files.writeString(directory.resolve("freno.service"), "[Service]\nUser=daemon\n");
+        try {
+            Path ofRoot = Path.of("/usr");
+            assertThat(ServiceUser.of(ofRoot, true, List.of(unit)))
+                    .extracting(node -> node.user().getName())
+                    .isEqualTo("daemon");
+            assertThat(ServiceUser.of(ofRoot, false, List.of(unit)))
+                    .extracting(node -> node.user().getName())
+                    .isEqualTo("root");
+        } finally {
+            Files.delete(unit);
+        }
+    }
+
+    @Test
+    void configCheck_whereRootHasLeftFilesInTheData_saysHowToMendIt() throws IOException {
+        ServiceUser node = Objects.requireNonNull(ServiceUser.of(data));
+        assertThat(node.owns(data)).isTrue();
+        Path left = Files.createFile(data.resolve("left"));
+        try {
+            assertThat(node.owns(data)).isEqualTo(!ServiceUser.isRoot());
+        } finally {
+            Files.delete(left);
+        }
+    }
+
+    @Test
+    void serve_thatMayNotReadAFile_saysHowRootLetsIt() {
+        Problem forbidden = new Problem(new Place("/etc/a.json", 0, ""), "cannot be read: not allowed to user x");
+        assertThat(forbidden.isForbidden()).isTrue();
+        assertThat(ServeCommand.Flags.advice(forbidden))
+                .startsWith("note: as root: chgrp ")
+                .contains("chmod 640 /etc/a.json");
+        Place inFile = new Place("/etc/f.json", 3, "tls_server_config.cert_file");
+        assertThat(ServeCommand.Flags.advice(new Problem(inFile, "cannot read /k: not allowed to user x")))
+                .contains("sudo", "config check");
+    }
+}

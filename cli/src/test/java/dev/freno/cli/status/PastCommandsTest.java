@@ -1,0 +1,75 @@
+package dev.freno.cli.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.freno.cli.CommandNode;
+import dev.freno.cli.CommandNode.Outcome;
+import dev.freno.cli.FakeFreno;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** What commands make of what a node has recorded. */
+class PastCommandsTest {
+    private static final Pattern PIECE = Pattern.compile("from=(\\d+)&to=(\\d+)&points=(\\d+)");
+
+    /** With more than 200 events in the time that was asked for, the beginning of the incident was missing without a word. */
+    @Test
+    void events_whenTheNodeHasMore_saysSo() {
+        String event = "{\"At\": \"2026-01-02T03:04:05Z\", \"Text\": \"main1 refuses writes\"}";
+        try (FakeFreno node =
+                FakeFreno.ours().says("/events", "{\"Events\": [" + event + "], \"More\": true, \"Missing\": []}")) {
+            Outcome outcome = CommandNode.runWithoutServer("events", "--server", node.url());
+
+            assertThat(outcome.out()).contains("main1 refuses writes").doesNotContain("older");
+            assertThat(outcome.err()).contains("older events are not shown", "--limit");
+        }
+    }
+
+    /** While the node was down that had answered an app, the app seemed to have been held, and to have asked long ago. */
+    @Test
+    void whoWaited_andWhoAsked_whileANodeIsSilent_warns() {
+        String missing = "\"Missing\": [{\"Node\": \"n3:10008\", \"Why\": \"does not answer the group\"}]";
+        try (FakeFreno node = FakeFreno.ours()
+                .says("/now", "{\"Now\": 1767323045000, \"Leader\": \"a\", \"Stores\": [{\"Name\": \"mysql/main1\"}]}")
+                .says(
+                        "/history/apps",
+                        "{\"Held\": [{\"App\": \"archiver\", \"Store\": \"mysql/main1\"}], " + missing + "}")
+                .says("/recent-apps", "{\"archiver/10.0.0.1\": {\"CheckedAtEpoch\": 1767323045}}")
+                .says("/events", "{\"Events\": [], " + missing + "}")) {
+            assertThat(CommandNode.runWithoutServer("status", "--server", node.url())
+                            .err())
+                    .contains("n3:10008 does not answer the group: apps may have been held for less");
+            assertThat(CommandNode.runWithoutServer("recent", "--server", node.url())
+                            .err())
+                    .contains("n3:10008 does not answer the group: checks that only it has answered are missing");
+        }
+    }
+
+    /** Of 87 seconds each, only the highest value was looked at: with short peaks the threshold was far too high. */
+    @Test
+    void suggestion_ofADay_isMadeOfTheStepsThatAreRecorded() {
+        try (FakeFreno node =
+                FakeFreno.ours().says("/history/stores/mysql/main1", """
+                        {"Metrics": [{"Name": "lag", "Values": [0, null, 0.31, 0.2]}, {"Name": "busy", "Values": [40]}]}""").says("/what-if/mysql/main1", "{}")) {
+            CommandNode.runWithoutServer("what-if", "--store", "main1", "--suggest", "--json", "--server", node.url());
+
+            assertThat(node.questions().getLast()).startsWith("/what-if/mysql/main1?threshold=0.31&");
+            List<MatchResult> pieces = node.questions().stream()
+                    .flatMap(question -> PIECE.matcher(question).results())
+                    .toList();
+            long end = Long.parseLong(pieces.getFirst().group(2));
+            for (MatchResult piece : pieces) {
+                long from = Long.parseLong(piece.group(1));
+                assertThat(end).isEqualTo(Long.parseLong(piece.group(2)));
+                assertThat(end - from)
+                        .as("more is refused while a few others ask")
+                        .isLessThan(3 * 3_600_000)
+                        .isEqualTo(Long.parseLong(piece.group(3)) * 10_000);
+                end = from;
+            }
+            assertThat(Long.parseLong(pieces.getFirst().group(2)) - end).isEqualTo(24 * 3_600_000);
+        }
+    }
+}

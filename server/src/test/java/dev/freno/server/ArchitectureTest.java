@@ -34,8 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * What the architecture page promises of the server. Packages that are not there yet keep every promise; one that the map
- * below does not know breaks a test, so that its place is thought about.
+ * What the architecture page promises of the server. Packages that are not there yet keep every promise; one that the
+ * map below does not know breaks a test, so that its place is thought about.
  */
 class ArchitectureTest {
     private static final String ROOT = "dev.freno.server";
@@ -44,13 +44,25 @@ class ArchitectureTest {
     private static final Map<String, Set<String>> MAY_IMPORT = Map.ofEntries(
             entry("config", Set.of()),
             entry("net", Set.of("config")),
-            entry("events", Set.of("config", "net")),
+            entry("responses", Set.of("config", "net")),
+            entry("events", Set.of("config", "net", "responses")),
             entry("access", Set.of("config", "net", "events")),
             entry("sources", Set.of("config", "net", "events")),
             entry("group", Set.of("config", "net", "events")),
             entry("stores", Set.of("config", "net", "events", "sources", "group")),
-            entry("counters", Set.of("config", "net", "events", "sources", "group", "stores")),
-            entry("http", Set.of("config", "net", "events", "access", "sources", "group", "stores", "counters")));
+            entry("counters", Set.of("config", "net", "responses", "events", "sources", "group", "stores")),
+            entry(
+                    "http",
+                    Set.of(
+                            "config",
+                            "net",
+                            "responses",
+                            "events",
+                            "access",
+                            "sources",
+                            "group",
+                            "stores",
+                            "counters")));
 
     private static final String FEATURES = ROOT + ".features";
 
@@ -146,7 +158,10 @@ class ArchitectureTest {
                 .check(SERVER);
     }
 
-    /** Two virtual threads that loaded gRPC's classes stopped all virtual threads of a node with two processors, for ever. */
+    /**
+     * Two virtual threads that loaded gRPC's classes stopped all virtual threads of a node with two processors, for
+     * ever.
+     */
     @Test
     void raft_startsNoVirtualThreads() {
         noClasses()
@@ -227,6 +242,19 @@ class ArchitectureTest {
                         "java.util.function",
                         "java.util.stream",
                         "org.jspecify..")))
+                .check(SERVER);
+    }
+
+    /**
+     * Commands such as {@code freno check} read these records, and have neither Vert.x nor Netty on their class path.
+     */
+    @Test
+    void responses_useNoLibrary() {
+        noClasses()
+                .that()
+                .resideInAPackage(ROOT + ".responses")
+                .should()
+                .dependOnClassesThat(not(resideInAnyPackage(ROOT + "..", "java..", "org.jspecify..")))
                 .check(SERVER);
     }
 

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -138,6 +139,26 @@ public final class Fields extends LinkedHashMap<String, @Nullable Object> {
     /** Returns a numeric field, or {@code otherwise} if the field is missing or not a number. */
     public double number(String name, double otherwise) {
         return get(name) instanceof Number number ? number.doubleValue() : otherwise;
+    }
+
+    /** Returns a numeric field without its fraction, or null if the field is missing or not a number. */
+    public @Nullable Long getLong(String name) {
+        return get(name) instanceof Number number ? Long.valueOf(number.longValue()) : null;
+    }
+
+    /** Returns a numeric field without its fraction, or {@code otherwise} if the field is missing or not a number. */
+    public long getLong(String name, long otherwise) {
+        return get(name) instanceof Number number ? number.longValue() : otherwise;
+    }
+
+    /** Returns a boolean field, or null if the field is missing or not a boolean. */
+    public @Nullable Boolean getBooleanOrNull(String name) {
+        return get(name) instanceof Boolean value ? value : null;
+    }
+
+    /** Converts each object in an array field with {@code reader}, skipping items of other types. */
+    public <T> List<T> getRecords(String name, Function<Fields, T> reader) {
+        return all(name).stream().map(reader).toList();
     }
 
     /** Returns a nested object, or an empty object if the field is missing or not an object. */

@@ -34,6 +34,13 @@ public final class JsonWriter {
         return new JsonWriter().open('{', '}');
     }
 
+    /** Starts a JSON object with the fields of a record, and leaves the object open. */
+    public static JsonWriter object(JsonRecord fields) {
+        JsonWriter json = object();
+        fields.write(json);
+        return json;
+    }
+
     /**
      * Starts a JSON object that leaves {@code <}, {@code >} and {@code &} unescaped, for output that people read
      * directly.
@@ -94,6 +101,22 @@ public final class JsonWriter {
     /** Writes a JSON field, or omits the field if its value is null. */
     public JsonWriter putKnown(String key, @Nullable Object value) {
         return value == null ? this : put(key, value);
+    }
+
+    /** Writes a field whose value is a JSON object. */
+    public JsonWriter putRecord(String key, JsonRecord value) {
+        value.write(openObject(key));
+        return closeObject();
+    }
+
+    /** Writes a field whose value is an array of JSON objects. */
+    public JsonWriter putRecords(String key, Collection<? extends JsonRecord> values) {
+        openArray(key);
+        for (JsonRecord value : values) {
+            value.write(openObject());
+            closeObject();
+        }
+        return closeArray();
     }
 
     /** Appends a value to the open JSON array. */

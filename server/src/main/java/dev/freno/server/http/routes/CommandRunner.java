@@ -18,7 +18,7 @@ import dev.freno.server.http.wire.Answer;
 import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.http.wire.Parameters;
 import dev.freno.server.http.wire.Rejected;
-import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.StatusResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -221,11 +221,8 @@ public final class CommandRunner {
         boolean isRead = HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method);
         return isRead && warning == null
                 ? Answer.OK
-                : Answer.json(JsonWriter.object()
-                        .put("StatusCode", HttpResponseStatus.OK.code())
-                        .put("Message", "OK")
-                        .putKnown("Done", isRead ? null : effect.describe())
-                        .putKnown("Warning", warning));
+                : Answer.json(new StatusResponse(
+                        HttpResponseStatus.OK.code(), "OK", isRead ? null : effect.describe(), warning));
     }
 
     /** Fills in the ratio and expiry of a throttle command from the resulting rule, if the command omitted them. */

@@ -16,7 +16,8 @@ import dev.freno.core.store.MetricSpec.Ask;
 import dev.freno.server.events.EventText;
 import dev.freno.server.http.check.Advice;
 import dev.freno.server.http.check.VerdictText;
-import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.ExplainResponse;
+import dev.freno.server.responses.ExplainResponse.Step;
 import dev.freno.server.sources.StoreInventory.InventoryState;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.Checker.Explained;
@@ -24,6 +25,7 @@ import dev.freno.server.stores.report.StoreNote;
 import dev.freno.server.stores.report.StoreReport;
 import dev.freno.server.stores.topology.Diagnosis;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -44,7 +46,7 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
      * Returns the JSON body of {@code /explain}: the check's status code, a summary that can be pasted into a chat, and
      * the steps of the decision in order.
      */
-    JsonWriter json() {
+    ExplainResponse toResponse() {
         String share = explained.isDrawn() && explained.rule() != null
                 ? " This is for the checks that a rule lets through: " + EventText.of(explained.rule()) + "."
                 : "";
@@ -56,40 +58,33 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
                         .map(note -> " " + note + ".")
                         .collect(Collectors.joining());
         Advice advice = Advice.of(explained.verdict(), report);
-        JsonWriter json = JsonWriter.object()
-                .put("StatusCode", VerdictText.status(explained.verdict()).code())
-                .put("Reason", explained.verdict().reason())
-                .put("Text", headline() + describeDormancy() + share + notes)
-                .putKnown("Advice", advice == null ? null : advice.plainRemedy())
-                .openArray("Steps");
-        putStep(
-                json,
+        List<Step> steps = new ArrayList<>();
+        steps.add(new Step(
                 "leader",
                 explained.evidence().leading()
                         ? "This node, " + leader + ", leads the group."
-                        : "This node does not lead the group" + (leader.isEmpty() ? "." : "; " + leader + " does."));
+                        : "This node does not lead the group" + (leader.isEmpty() ? "." : "; " + leader + " does.")));
         if (explained.request().lowPriority()) {
-            putStep(
-                    json,
+            steps.add(new Step(
                     "priority",
                     "The check has low priority. Within the last second, other checks were "
-                            + (explained.evidence().lowPriorityMarked() ? "refused, so it is, too." : "not refused."));
+                            + (explained.evidence().lowPriorityMarked() ? "refused, so it is, too." : "not refused.")));
         }
-        putStep(json, "rules", describeRules());
+        steps.add(new Step("rules", describeRules()));
         if (report == null) {
-            putStep(
-                    json,
+            steps.add(new Step(
                     "store",
                     "There is no store " + explained.request().storeType() + "/"
-                            + explained.request().storeName() + ".");
+                            + explained.request().storeName() + "."));
         } else {
-            putStore(json, report);
+            addStoreSteps(steps, report);
         }
-        return json;
-    }
-
-    private static void putStep(JsonWriter json, String name, String text) {
-        json.openObject().put("Step", name).put("Text", text).closeObject();
+        return new ExplainResponse(
+                VerdictText.status(explained.verdict()).code(),
+                explained.verdict().reason().toString(),
+                headline() + describeDormancy() + share + notes,
+                advice == null ? null : advice.plainRemedy(),
+                steps);
     }
 
     private String headline() {
@@ -152,53 +147,49 @@ record Explanation(Explained explained, @Nullable StoreReport report, String lea
     }
 
     /**
-     * Writes the steps of the {@code /explain} response that concern the store: each metric, the value of each host,
+     * Adds the steps of the {@code /explain} response that concern the store: each metric, the value of each host,
      * and the inventory from which the hosts were discovered.
      */
-    private void putStore(JsonWriter json, StoreReport store) {
+    private void addStoreSteps(List<Step> steps, StoreReport store) {
         List<MetricSpec> metrics = store.state().spec().metrics();
         List<Finding> findings =
                 Checker.verdict(store.state(), explained.evidence().now()).findings();
         for (int i = 0; i < metrics.size(); i++) {
             Finding finding = findings.get(i);
             boolean hasAge = finding.ageNanos() != Finding.NO_AGE;
-            putStep(
-                    json,
+            steps.add(new Step(
                     "metric",
-                    describeAsSentence(finding) + (hasAge ? "; asked " + ago(finding.ageNanos()) : "") + ".");
-            putStep(
-                    json,
+                    describeAsSentence(finding) + (hasAge ? "; asked " + ago(finding.ageNanos()) : "") + "."));
+            steps.add(new Step(
                     "hosts",
                     describeHosts(
                             metrics.get(i),
-                            store.hosts(metrics.get(i), explained.evidence().now())));
+                            store.hosts(metrics.get(i), explained.evidence().now()))));
         }
         Diagnosis diagnosis = store.diagnosis();
         if (diagnosis != null) {
-            putStep(
-                    json,
+            steps.add(new Step(
                     "situation",
-                    "The situation is '" + diagnosis.situation().title() + "': " + diagnosis.detail() + ".");
+                    "The situation is '" + diagnosis.situation().title() + "': " + diagnosis.detail() + "."));
         }
-        store.notes().forEach(note -> putStep(json, note.name(), note.text()));
+        store.notes().forEach(note -> steps.add(new Step(note.name(), note.text())));
         if (store.dormant()) {
-            putStep(
-                    json,
-                    "dormant",
-                    "The store is dormant, because no client has asked about it for a minute: a check waits for new values.");
+            steps.add(
+                    new Step(
+                            "dormant",
+                            "The store is dormant, because no client has asked about it for a minute: a check waits for new values."));
         }
         InventoryState inventory = store.inventory();
         Long confirmed = inventory.confirmedAtNanos();
-        putStep(
-                json,
+        steps.add(new Step(
                 "inventory",
                 "The hosts come from " + inventory.source()
                         + (confirmed == null
                                 ? ", which has not named any yet"
                                 : ": " + inventory.hosts() + ", as of " + ago(nowNanos() - confirmed))
-                        + (inventory.isFailing() ? ". Since then it fails: " + inventory.failure() : "") + ".");
+                        + (inventory.isFailing() ? ". Since then it fails: " + inventory.failure() : "") + "."));
         if (!explained.evidence().shareDomainHealthy()) {
-            putStep(json, "share", "Another leader of the share domain reports the store as unhealthy.");
+            steps.add(new Step("share", "Another leader of the share domain reports the store as unhealthy."));
         }
     }
 

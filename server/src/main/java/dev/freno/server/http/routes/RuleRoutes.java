@@ -1,7 +1,6 @@
 package dev.freno.server.http.routes;
 
 import dev.freno.core.rules.AppRule;
-import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Expiry;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.RuleOrigin;
@@ -11,14 +10,16 @@ import dev.freno.core.rules.Throttle;
 import dev.freno.server.http.wire.Answer;
 import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.AppRuleSummary;
+import dev.freno.server.responses.RulesResponse;
+import dev.freno.server.responses.RulesResponse.RuleEntry;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that list the active throttles, exemptions and skipped hosts. */
 final class RuleRoutes {
-    private static final String PERMANENT = "0001-01-01T00:00:00Z";
-
     private final NodeParts node;
 
     RuleRoutes(NodeParts node) {
@@ -29,13 +30,12 @@ final class RuleRoutes {
     Answer listAppRules(Function<Rules, List<? extends AppRule>> which) {
         JsonWriter json = JsonWriter.object();
         List<? extends AppRule> active = which.apply(active());
-        AppRule.byName(active).forEach(rule -> {
-            json.openObject(rule.name()).put("ExpireAt", text(rule.expiry()));
-            if (rule instanceof Throttle throttle) {
-                json.put("Ratio", throttle.ratio());
-            }
-            json.putKnown("Reason", rule.origin().reason()).closeObject();
-        });
+        for (AppRule rule : AppRule.byName(active)) {
+            json.putRecord(
+                    rule.name(),
+                    new AppRuleSummary(
+                            text(rule.expiry()), ratioOf(rule), rule.origin().reason()));
+        }
         return Answer.json(json);
     }
 
@@ -48,39 +48,34 @@ final class RuleRoutes {
     /** Lists all active rules, each with who set it, when and why. */
     Answer all() {
         Rules rules = active();
-        JsonWriter json = JsonWriter.object();
-        put(json, "Throttles", rules.throttles());
-        put(json, "SkippedHosts", rules.skippedHosts());
-        put(json, "Exemptions", rules.exemptions());
-        return Answer.json(json);
+        return Answer.json(new RulesResponse(
+                rules.throttles().stream().map(RuleRoutes::toEntry).toList(),
+                rules.skippedHosts().stream().map(RuleRoutes::toEntry).toList(),
+                rules.exemptions().stream().map(RuleRoutes::toEntry).toList()));
     }
 
-    private void put(JsonWriter json, String name, List<? extends Rule> rules) {
-        json.openArray(name);
-        rules.forEach(rule -> {
-            json.openObject();
-            switch (rule) {
-                case Throttle throttle ->
-                    json.put("App", throttle.app())
-                            .putKnown("Store", throttle.store())
-                            .putKnown(
-                                    "Alert",
-                                    throttle.alert() == null
-                                            ? null
-                                            : throttle.alert().group())
-                            .put("Ratio", throttle.ratio());
-                case Exemption exemption -> json.put("App", exemption.app()).putKnown("Store", exemption.store());
-                case SkippedHost host -> json.put("Host", host.host());
-            }
-            RuleOrigin origin = rule.origin();
-            json.put("ExpireAt", text(rule.expiry()))
-                    .put("SetAt", Instant.ofEpochMilli(origin.atMillis()))
-                    .putKnown("By", origin.who())
-                    .putKnown("From", origin.from())
-                    .putKnown("Reason", origin.reason())
-                    .closeObject();
-        });
-        json.closeArray();
+    private static RuleEntry toEntry(Rule rule) {
+        RuleOrigin origin = rule.origin();
+        return new RuleEntry(
+                rule instanceof SkippedHost,
+                switch (rule) {
+                    case AppRule appRule -> appRule.app();
+                    case SkippedHost host -> host.host();
+                },
+                rule instanceof AppRule appRule ? appRule.store() : null,
+                rule instanceof Throttle throttle && throttle.alert() != null
+                        ? throttle.alert().group()
+                        : null,
+                ratioOf(rule),
+                text(rule.expiry()),
+                Instant.ofEpochMilli(origin.atMillis()).toString(),
+                origin.who(),
+                origin.from(),
+                origin.reason());
+    }
+
+    private static @Nullable Double ratioOf(Rule rule) {
+        return rule instanceof Throttle throttle ? Double.valueOf(throttle.ratio()) : null;
     }
 
     private Rules active() {
@@ -89,7 +84,7 @@ final class RuleRoutes {
 
     private static String text(Expiry expiry) {
         return expiry.isPermanent()
-                ? PERMANENT
+                ? RulesResponse.NEVER_EXPIRES
                 : Instant.ofEpochMilli(expiry.epochMillis()).toString();
     }
 }

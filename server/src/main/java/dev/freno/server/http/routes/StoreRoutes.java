@@ -111,7 +111,7 @@ final class StoreRoutes {
                         report == null ? Map.of() : report.required(),
                         now);
         String leader = explained.evidence().leading() ? status.serviceId() : status.leader();
-        return Answer.json(new Explanation(explained, report, leader == null ? "" : leader).json());
+        return Answer.json(new Explanation(explained, report, leader == null ? "" : leader).toResponse());
     }
 
     private @Nullable StoreReport findReport(String type, String name) {

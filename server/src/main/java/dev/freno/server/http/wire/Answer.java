@@ -1,6 +1,8 @@
 package dev.freno.server.http.wire;
 
+import dev.freno.server.net.JsonRecord;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.StatusResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
@@ -59,10 +61,12 @@ public record Answer(
         return new Answer(
                 status,
                 JSON,
-                JsonWriter.object()
-                        .put("StatusCode", status)
-                        .put("Message", message)
+                JsonWriter.object(new StatusResponse(status, message, null, null))
                         .line());
+    }
+
+    public static Answer json(JsonRecord body) {
+        return json(JsonWriter.object(body));
     }
 
     public static Answer json(JsonWriter body) {

@@ -1,0 +1,43 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.Fields;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields that the command line uses from the response to a check. This record is only read: checks must be fast, so
+ * the node writes their JSON directly from the verdict, in {@code VerdictText}.
+ *
+ * @param value the value of the store's metric, such as the replication lag; null in an error response
+ * @param metricName the checked store, as {@code type/name}
+ * @param blockingMetricName the store that refuses the write, which is the checked store or one that it requires
+ * @param reason the reason code, such as {@code THRESHOLD_EXCEEDED}; null in an error response, and from the original
+ *     Go freno
+ * @param host the database server that has the reported value or failure
+ * @param rule the name of the throttle or exemption that decided the check
+ * @param ruleReason the reason that the operator gave for that rule; null if none was given
+ */
+public record CheckResponse(
+        int statusCode,
+        @Nullable Double value,
+        @Nullable Double threshold,
+        String message,
+        String metricName,
+        String blockingMetricName,
+        @Nullable String reason,
+        String host,
+        String rule,
+        @Nullable String ruleReason) {
+    public static CheckResponse read(Fields json) {
+        return new CheckResponse(
+                (int) json.getLong("StatusCode", 0),
+                json.number("Value"),
+                json.number("Threshold"),
+                json.text("Message"),
+                json.text("MetricName"),
+                json.text("BlockingMetricName"),
+                json.known("Reason"),
+                json.text("Host"),
+                json.text("Rule"),
+                json.known("RuleReason"));
+    }
+}

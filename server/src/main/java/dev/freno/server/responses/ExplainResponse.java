@@ -1,0 +1,52 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response of {@code /explain}: how a check would be answered now, and why.
+ *
+ * @param statusCode the HTTP status that the check would get
+ * @param reason the reason code that the check would get, such as {@code THRESHOLD_EXCEEDED}
+ * @param text a summary in a few sentences
+ * @param advice what an operator can do about a refusal; null if there is no advice
+ */
+public record ExplainResponse(
+        int statusCode,
+        String reason,
+        String text,
+        @Nullable String advice,
+        List<Step> steps) implements JsonRecord {
+    /** One step in the decision of a check, with a one-word name such as "rules" and an explanation in sentences. */
+    public record Step(String name, String text) implements JsonRecord {
+        static Step read(Fields json) {
+            return new Step(json.text("Step"), json.text("Text"));
+        }
+
+        @Override
+        public void write(JsonWriter json) {
+            json.put("Step", name).put("Text", text);
+        }
+    }
+
+    public static ExplainResponse read(Fields json) {
+        return new ExplainResponse(
+                (int) json.getLong("StatusCode", 0),
+                json.text("Reason"),
+                json.text("Text"),
+                json.known("Advice"),
+                json.getRecords("Steps", Step::read));
+    }
+
+    @Override
+    public void write(JsonWriter json) {
+        json.put("StatusCode", statusCode)
+                .put("Reason", reason)
+                .put("Text", text)
+                .putKnown("Advice", advice)
+                .putRecords("Steps", steps);
+    }
+}

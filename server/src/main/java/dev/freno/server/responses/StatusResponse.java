@@ -1,0 +1,37 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The JSON body of an error response, and of the response to a command that sets or removes a rule.
+ *
+ * @param statusCode the HTTP status, repeated in the body; null if the body has none
+ * @param message the error message, or "OK"
+ * @param done a sentence that describes the effect of a rule command; null in other responses
+ * @param warning why a committed rule command may not do what the user expects; null if there is no such doubt
+ */
+public record StatusResponse(
+        @Nullable Integer statusCode,
+        String message,
+        @Nullable String done,
+        @Nullable String warning) implements JsonRecord {
+    public static StatusResponse read(Fields json) {
+        Long statusCode = json.getLong("StatusCode");
+        return new StatusResponse(
+                statusCode == null ? null : Integer.valueOf(statusCode.intValue()),
+                json.text("Message"),
+                json.known("Done"),
+                json.known("Warning"));
+    }
+
+    @Override
+    public void write(JsonWriter json) {
+        json.put("StatusCode", statusCode)
+                .put("Message", message)
+                .putKnown("Done", done)
+                .putKnown("Warning", warning);
+    }
+}

@@ -7,7 +7,7 @@ import dev.freno.server.events.Event.Kind;
 import dev.freno.server.events.Event.Sender;
 import dev.freno.server.events.Event.Topic;
 import dev.freno.server.net.Fields;
-import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.EventLine;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -104,21 +104,12 @@ public record Entry(
 
     /** Serializes the entry as one line of JSON, without a newline, omitting null fields. */
     public String json() {
-        return JsonWriter.plainObject()
-                .put("Id", id)
-                .put("At", at)
-                .put("Type", kind)
-                .put("Topic", topic)
-                .put("Text", text)
-                .put("Node", node)
-                .putKnown("Store", store)
-                .putKnown("Host", host)
-                .putKnown("App", app)
-                .putKnown("By", by)
-                .putKnown("From", from)
-                .putKnown("Reason", reason)
-                .closeObject()
-                .text();
+        return toLine().toJson();
+    }
+
+    public EventLine toLine() {
+        return new EventLine(
+                id, at.toString(), kind.toString(), topic.toString(), text, node, store, host, app, by, from, reason);
     }
 
     /**
@@ -133,23 +124,24 @@ public record Entry(
      * Converts a JSON object into an entry. Returns null if a required field is missing, or unknown to this version.
      */
     public static @Nullable Entry of(Fields json) {
-        if (!json.has("Text") || !json.has("Node")) {
+        EventLine line = EventLine.read(json);
+        if (line.text() == null || line.node() == null) {
             return null;
         }
         try {
             return new Entry(
-                    json.text("Id"),
-                    Instant.parse(json.text("At")),
-                    Kind.valueOf(json.text("Type")),
-                    Topic.valueOf(json.text("Topic")),
-                    json.text("Text"),
-                    json.text("Node"),
-                    json.known("Store"),
-                    json.known("Host"),
-                    json.known("App"),
-                    json.known("By"),
-                    json.known("From"),
-                    json.known("Reason"));
+                    line.id(),
+                    Instant.parse(line.at()),
+                    Kind.valueOf(line.type()),
+                    Topic.valueOf(line.topic()),
+                    line.text(),
+                    line.node(),
+                    line.store(),
+                    line.host(),
+                    line.app(),
+                    line.by(),
+                    line.from(),
+                    line.reason());
         } catch (DateTimeException | IllegalArgumentException other) {
             return null;
         }

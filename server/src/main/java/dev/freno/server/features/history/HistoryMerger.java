@@ -1,6 +1,7 @@
 package dev.freno.server.features.history;
 
 import dev.freno.server.features.history.TimeRanges.TimeRange;
+import dev.freno.server.responses.MissingRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -88,7 +89,7 @@ public final class HistoryMerger {
         for (NodeSegment node : responses) {
             recorded.subtract(node.segment().runningRanges())
                     .all()
-                    .forEach(span -> missing.add(new HistoryGap(node.node(), span, "has no record of that time")));
+                    .forEach(span -> missing.add(new HistoryGap(node.node(), span, MissingRange.NOT_RECORDED)));
         }
         missing.removeIf(part -> part.span().length() < MIN_GAP.toMillis());
         missing.sort(Comparator.comparingLong(part -> part.span().from()));

@@ -2,6 +2,7 @@ package dev.freno.server.features.history;
 
 import dev.freno.core.check.Finding;
 import dev.freno.core.check.Reason;
+import dev.freno.core.store.InstanceKey;
 import dev.freno.core.store.MetricSpec;
 import dev.freno.server.counters.CheckAnswer;
 import dev.freno.server.http.routes.RouteTable;
@@ -13,6 +14,9 @@ import dev.freno.server.http.wire.Parameters;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.http.wire.TargetText;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.MetricHistory;
+import dev.freno.server.responses.MissingRange;
+import dev.freno.server.responses.WaitingTime;
 import dev.freno.server.stores.check.LiveStore;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.buffer.Buffer;
@@ -24,6 +28,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -118,12 +123,15 @@ public final class HistoryRoutes {
         });
     }
 
-    /** Writes an app's throttled time, and the hosts that caused the throttling, as JSON fields. */
-    static JsonWriter putThrottledTime(JsonWriter json, @Nullable ThrottledApp held) {
-        return json.put("HeldMillis", held == null ? 0 : held.millis())
-                .put("LongestMillis", held == null ? 0 : held.longestMillis())
-                .put("Hosts", held == null ? List.of() : held.hosts())
-                .put("Cause", held == null ? "" : held.describeCause("by "));
+    /** Returns how long an app was throttled and which hosts caused it, or a time of zero if {@code app} is null. */
+    static WaitingTime toWaitingTime(@Nullable ThrottledApp app) {
+        return app == null
+                ? new WaitingTime(0, 0, List.of(), "")
+                : new WaitingTime(
+                        app.millis(),
+                        app.longestMillis(),
+                        app.hosts().stream().map(InstanceKey::toString).toList(),
+                        app.describeCause("by "));
     }
 
     static String storeName(Call call) {
@@ -280,23 +288,22 @@ public final class HistoryRoutes {
             JsonWriter json = beginResponse("Store", name)
                     .put("Summary", HistorySummary.of(shortName, steps(), store, tally, toMillis, zone, units))
                     .openArray("Held");
-            tally.throttledApps()
-                    .forEach(app -> putThrottledTime(
-                                    json.openObject()
-                                            .put("App", app.app())
-                                            .put("Refused", app.refused())
-                                            .put("Allowed", app.allowed())
-                                            .put("Reasons", new TreeMap<>(app.reasons())),
-                                    app)
-                            .closeObject());
-            json.closeArray();
-            put(json, timestampSeries()).openArray("Metrics");
-            store.metrics().forEach((metric, findings) -> {
-                json.openObject().put("Name", metric).put("Unit", units.apply(metric));
-                metricSeries(metric, findings).forEach(series -> put(json, series));
+            for (ThrottledApp app : tally.throttledApps()) {
+                json.openObject()
+                        .put("App", app.app())
+                        .put("Refused", app.refused())
+                        .put("Allowed", app.allowed())
+                        .put("Reasons", new TreeMap<>(app.reasons()));
+                toWaitingTime(app).write(json);
                 json.closeObject();
-            });
-            json.closeArray().openArray("Hosts");
+            }
+            json.closeArray();
+            put(json, timestampSeries());
+            List<MetricHistory> metrics = new ArrayList<>();
+            store.metrics()
+                    .forEach((metric, findings) -> metrics.add(toMetricHistory(metric, units.apply(metric), findings)));
+            MetricHistory.writeAll(json, metrics);
+            json.openArray("Hosts");
             store.hosts().forEach((host, values) -> {
                 json.openObject().put("Name", host.host()).put("Metric", host.metric());
                 put(json, hostSeries(host, values)).closeObject();
@@ -312,7 +319,9 @@ public final class HistoryRoutes {
 
         Answer renderStoreCsv(StoreSeries store) {
             List<OutputSeries> columns = new ArrayList<>();
-            store.metrics().forEach((metric, findings) -> columns.addAll(metricSeries(metric, findings)));
+            store.metrics()
+                    .forEach((metric, findings) ->
+                            columns.addAll(toCsvColumns(toMetricHistory(metric, null, findings))));
             store.hosts().forEach((host, values) -> columns.add(hostSeries(host, values)));
             store.apps().forEach((app, checks) -> {
                 columns.add(sumChecks("", app + " allowed", checks, CheckAnswer.ALLOWED));
@@ -331,7 +340,8 @@ public final class HistoryRoutes {
             merged.segment().stores().forEach((name, store) -> {
                 Map<Reason, int[]> checks = store.apps().getOrDefault(app, Map.of());
                 ThrottledTimeTally tally = tallies.get(name);
-                putThrottledTime(json.openObject().put("Store", name), tally == null ? null : tally.of(app));
+                toWaitingTime(tally == null ? null : tally.of(app))
+                        .write(json.openObject().put("Store", name));
                 checkSeries(checks).forEach(series -> put(json, series));
                 json.openObject("Reasons");
                 checks.forEach((reason, counts) -> json.put(
@@ -374,32 +384,30 @@ public final class HistoryRoutes {
          * Returns the time series of one metric for a history response: the value, threshold, load, host and status at
          * the worst moment of each time step. Steps without data are null.
          */
-        private static List<OutputSeries> metricSeries(String name, @Nullable Finding[] findings) {
-            return List.of(
-                    seriesOfFindings("Values", name, findings, finding -> valueIfMeasured(finding, finding.value())),
-                    seriesOfFindings(
-                            "Thresholds",
-                            name + " threshold",
-                            findings,
-                            finding -> roundForDisplay(finding.threshold())),
-                    seriesOfFindings(
-                            "Loads",
-                            name + " load",
-                            findings,
-                            finding -> valueIfMeasured(finding, finding.shownLoad())),
-                    seriesOfFindings("Hosts", name + " host", findings, Finding::host),
-                    seriesOfFindings("Reasons", name + " reason", findings, Finding::reason));
+        private MetricHistory toMetricHistory(String name, @Nullable String unit, @Nullable Finding[] findings) {
+            List<@Nullable Double> values = new ArrayList<>();
+            List<@Nullable Double> thresholds = new ArrayList<>();
+            List<@Nullable Double> loads = new ArrayList<>();
+            List<@Nullable String> hosts = new ArrayList<>();
+            List<@Nullable String> reasons = new ArrayList<>();
+            for (int i = 0; i < steps().count(); i++) {
+                Finding finding = findings[i];
+                values.add(finding == null ? null : valueIfMeasured(finding, finding.value()));
+                thresholds.add(finding == null ? null : roundForDisplay(finding.threshold()));
+                loads.add(finding == null ? null : valueIfMeasured(finding, finding.shownLoad()));
+                hosts.add(finding == null ? null : Objects.toString(finding.host(), null));
+                reasons.add(finding == null ? null : finding.reason().toString());
+            }
+            return new MetricHistory(name, unit, values, thresholds, loads, hosts, reasons);
         }
 
-        private static OutputSeries seriesOfFindings(
-                String key,
-                String column,
-                @Nullable Finding[] findings,
-                Function<Finding, @Nullable Object> extractor) {
-            return new OutputSeries(key, column, i -> {
-                Finding finding = findings[i];
-                return finding == null ? null : extractor.apply(finding);
-            });
+        private static List<OutputSeries> toCsvColumns(MetricHistory metric) {
+            return List.of(
+                    new OutputSeries("", metric.name(), metric.values()::get),
+                    new OutputSeries("", metric.name() + " threshold", metric.thresholds()::get),
+                    new OutputSeries("", metric.name() + " load", metric.loads()::get),
+                    new OutputSeries("", metric.name() + " host", metric.hosts()::get),
+                    new OutputSeries("", metric.name() + " reason", metric.reasons()::get));
         }
 
         private static @Nullable Double valueIfMeasured(Finding finding, double value) {
@@ -452,17 +460,15 @@ public final class HistoryRoutes {
         }
 
         private Answer finishWithGaps(JsonWriter json) {
-            return HistoryRoutes.finishWithGaps(json, merged.missing());
+            MissingRange.writeAll(json, toMissingRanges(merged.missing()));
+            return Answer.json(json);
         }
     }
 
-    /** Completes a JSON response with the list of gaps in the history, each with the node that might have the data. */
-    static Answer finishWithGaps(JsonWriter json, List<HistoryMerger.HistoryGap> unknown) {
-        json.openArray("Missing");
-        for (HistoryMerger.HistoryGap missing : unknown) {
-            TimeRanges.TimeRange span = missing.span();
-            RouteTable.putMissing(json, missing.node(), span.from(), span.to(), missing.why());
-        }
-        return Answer.json(json);
+    static List<MissingRange> toMissingRanges(List<HistoryMerger.HistoryGap> gaps) {
+        return gaps.stream()
+                .map(gap -> MissingRange.of(
+                        gap.node(), gap.span().from(), gap.span().to(), gap.why()))
+                .toList();
     }
 }

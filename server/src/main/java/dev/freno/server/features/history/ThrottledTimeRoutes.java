@@ -6,7 +6,10 @@ import dev.freno.server.http.routes.RouteTable.Call;
 import dev.freno.server.http.wire.Answer;
 import dev.freno.server.http.wire.Parameters;
 import dev.freno.server.http.wire.Rejected;
-import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.WaitingAppsResponse;
+import dev.freno.server.responses.WaitingAppsResponse.WaitingApp;
+import dev.freno.server.responses.WhatIfResponse;
+import dev.freno.server.responses.WhatIfResponse.SimulatedApp;
 import dev.freno.server.stores.check.LiveStore;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,17 +29,13 @@ public final class ThrottledTimeRoutes {
     private final HistoryRoutes history;
     private final RouteTable routes;
 
-    /** The throttling statistics of one app on one store. */
-    private record ThrottledAppOnStore(String store, ThrottledApp held) {}
-
     public ThrottledTimeRoutes(HistoryRoutes history, RouteTable routes) {
         this.history = history;
         this.routes = routes;
     }
 
-    private static JsonWriter putRange(JsonWriter json, GroupHistoryQuery groupQuery) {
-        return json.put("From", Instant.ofEpochMilli(groupQuery.fromMillis()))
-                .put("To", Instant.ofEpochMilli(groupQuery.toMillis()));
+    private static String formatTime(long epochMillis) {
+        return Instant.ofEpochMilli(epochMillis).toString();
     }
 
     /** Handles {@code /history/apps}: lists every throttled app on every store. */
@@ -46,16 +45,15 @@ public final class ThrottledTimeRoutes {
             List<HistoryMerger.HistoryGap> missing =
                     history.replayAll(groupQuery, GroupHistoryQuery.BATCH_STEPS_ALL_STORES, tallies);
             return routes.makeOfPast(() -> {
-                List<ThrottledAppOnStore> all = new ArrayList<>();
-                tallies.forEach((store, tally) ->
-                        tally.throttledApps().forEach(held -> all.add(new ThrottledAppOnStore(store, held))));
-                all.sort(Comparator.comparingLong(app -> -app.held.millis()));
-                JsonWriter json = putRange(JsonWriter.object(), groupQuery).openArray("Held");
-                for (ThrottledAppOnStore app : all) {
-                    json.openObject().put("App", app.held.app()).put("Store", app.store);
-                    HistoryRoutes.putThrottledTime(json, app.held).closeObject();
-                }
-                return HistoryRoutes.finishWithGaps(json.closeArray(), missing);
+                List<WaitingApp> apps = new ArrayList<>();
+                tallies.forEach((store, tally) -> tally.throttledApps()
+                        .forEach(app -> apps.add(new WaitingApp(app.app(), store, HistoryRoutes.toWaitingTime(app)))));
+                apps.sort(Comparator.comparingLong(app -> -app.time().totalMillis()));
+                return Answer.json(new WaitingAppsResponse(
+                        formatTime(groupQuery.fromMillis()),
+                        formatTime(groupQuery.toMillis()),
+                        apps,
+                        HistoryRoutes.toMissingRanges(missing)));
             });
         });
     }
@@ -91,25 +89,27 @@ public final class ThrottledTimeRoutes {
                     HistoryRoutes.replay(groupQuery, name, live, List.of(was, wouldBe));
             WhatIfResult result = WhatIfResult.of(was.throttledApps(), wouldBe.throttledApps(), trial);
             Long knownFrom = was.knownFrom();
-            JsonWriter json = putRange(JsonWriter.object().put("Store", name), groupQuery)
-                    .put("KnownFrom", knownFrom == null ? null : Instant.ofEpochMilli(knownFrom))
-                    .put("Metric", metric.name())
-                    .put("Unit", metric.unit())
-                    .put("Threshold", trial.threshold())
-                    .put("InForce", result.inForce() == null ? null : StoreSeries.roundForDisplay(result.inForce()))
-                    .put("Text", result.text(call.parameter("storeName"), MAX_NAMED))
-                    .put("Bound", result.bound().name())
-                    .put("BoundText", result.bound().text())
-                    .openArray("Apps");
-            for (WhatIfResult.AppComparison app : result.apps()) {
-                json.openObject().put("App", app.name()).put("Text", app.text());
-                HistoryRoutes.putThrottledTime(json.openObject("Was"), app.was())
-                        .closeObject();
-                HistoryRoutes.putThrottledTime(json.openObject("WouldBe"), app.wouldBe())
-                        .closeObject()
-                        .closeObject();
-            }
-            return HistoryRoutes.finishWithGaps(json.closeArray(), missing);
+            List<SimulatedApp> apps = result.apps().stream()
+                    .map(app -> new SimulatedApp(
+                            app.name(),
+                            app.text(),
+                            HistoryRoutes.toWaitingTime(app.was()),
+                            HistoryRoutes.toWaitingTime(app.wouldBe())))
+                    .toList();
+            return Answer.json(new WhatIfResponse(
+                    name,
+                    formatTime(groupQuery.fromMillis()),
+                    formatTime(groupQuery.toMillis()),
+                    knownFrom == null ? null : formatTime(knownFrom),
+                    metric.name(),
+                    metric.unit(),
+                    trial.threshold(),
+                    result.inForce() == null ? null : StoreSeries.roundForDisplay(result.inForce()),
+                    result.text(call.parameter("storeName"), MAX_NAMED),
+                    result.bound().name(),
+                    result.bound().text(),
+                    apps,
+                    HistoryRoutes.toMissingRanges(missing)));
         });
     }
 }

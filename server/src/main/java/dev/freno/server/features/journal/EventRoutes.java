@@ -14,7 +14,8 @@ import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.http.wire.Parameters;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.http.wire.TargetText;
-import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.EventsResponse;
+import dev.freno.server.responses.MissingRange;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.report.StoreReport;
 import java.io.IOException;
@@ -133,11 +134,10 @@ final class EventRoutes {
     }
 
     private static Answer renderJson(EventSearchResult found, Journal.Query query, Map<String, String> missing) {
-        JsonWriter json = JsonWriter.object().openArray("Events");
-        found.entries().forEach(entry -> json.addRaw(entry.json()));
-        json.closeArray().put("More", found.more()).openArray("Missing");
-        missing.forEach((node, why) -> RouteTable.putMissing(json, node, query.fromMillis(), query.toMillis(), why));
-        return Answer.json(json);
+        List<MissingRange> ranges = new ArrayList<>();
+        missing.forEach((node, why) -> ranges.add(MissingRange.of(node, query.fromMillis(), query.toMillis(), why)));
+        return Answer.json(
+                new EventsResponse(found.entries().stream().map(Entry::toLine).toList(), found.more(), ranges));
     }
 
     private static Answer renderCsv(EventSearchResult found) {

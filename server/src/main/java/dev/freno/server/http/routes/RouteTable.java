@@ -23,7 +23,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -334,19 +333,6 @@ public final class RouteTable {
             }
             throw e;
         }
-    }
-
-    /**
-     * Writes a JSON object that marks a gap in a report: the node whose data is missing, the time range, and the
-     * reason.
-     */
-    public static void putMissing(JsonWriter json, String node, long fromMillis, long toMillis, String why) {
-        json.openObject()
-                .put("Node", node)
-                .put("From", Instant.ofEpochMilli(fromMillis))
-                .put("To", Instant.ofEpochMilli(toMillis))
-                .put("Why", why)
-                .closeObject();
     }
 
     /** Lists the paths of all routes, with their access levels if the request has {@code levels=true}. */

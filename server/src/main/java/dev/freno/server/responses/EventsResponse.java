@@ -1,0 +1,29 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWriter;
+import java.util.List;
+
+/**
+ * The response of {@code /events}: the matching events of all nodes of the group.
+ *
+ * @param events the events, newest first
+ * @param hasMore whether the request's limit cut off older matching events
+ * @param missing the nodes whose events could not be fetched
+ */
+public record EventsResponse(List<EventLine> events, boolean hasMore, List<MissingRange> missing)
+        implements JsonRecord {
+    public static EventsResponse read(Fields json) {
+        return new EventsResponse(
+                json.getRecords("Events", EventLine::read), json.flag("More"), MissingRange.readAll(json));
+    }
+
+    @Override
+    public void write(JsonWriter json) {
+        json.openArray("Events");
+        events.forEach(event -> json.addRaw(event.toJson()));
+        json.closeArray().put("More", hasMore);
+        MissingRange.writeAll(json, missing);
+    }
+}

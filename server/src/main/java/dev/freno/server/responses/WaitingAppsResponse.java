@@ -1,0 +1,40 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWriter;
+import java.util.List;
+
+/**
+ * The response of {@code /history/apps}: each app that had to wait for a store between two ISO 8601 times.
+ *
+ * @param apps one item for each pair of app and store, the longest total wait first
+ */
+public record WaitingAppsResponse(String from, String to, List<WaitingApp> apps, List<MissingRange> missing)
+        implements JsonRecord {
+    /** How long an app had to wait for a store, which is named as {@code type/name}. */
+    public record WaitingApp(String app, String store, WaitingTime time) implements JsonRecord {
+        static WaitingApp read(Fields json) {
+            return new WaitingApp(json.text("App"), json.text("Store"), WaitingTime.read(json));
+        }
+
+        @Override
+        public void write(JsonWriter json) {
+            time.write(json.put("App", app).put("Store", store));
+        }
+    }
+
+    public static WaitingAppsResponse read(Fields json) {
+        return new WaitingAppsResponse(
+                json.text("From"),
+                json.text("To"),
+                json.getRecords("Held", WaitingApp::read),
+                MissingRange.readAll(json));
+    }
+
+    @Override
+    public void write(JsonWriter json) {
+        json.put("From", from).put("To", to).putRecords("Held", apps);
+        MissingRange.writeAll(json, missing);
+    }
+}

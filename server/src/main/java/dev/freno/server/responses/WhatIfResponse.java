@@ -1,0 +1,86 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response of {@code /what-if}: how long apps would have waited for a store with another threshold. Times are in
+ * ISO 8601.
+ *
+ * @param recordedFrom the start of the recorded history within the requested range; null if nothing is recorded
+ * @param threshold the simulated threshold
+ * @param recordedThreshold the last threshold that was really in force; null if there was none
+ * @param text a summary in a few sentences
+ * @param bound how reliable the simulated times are: {@code UPPER}, {@code NONE} or {@code EXACT}
+ * @param boundText a sentence that explains {@code bound} to the user
+ * @param apps the apps that waited or would have waited, the longest simulated wait first
+ */
+public record WhatIfResponse(
+        String store,
+        String from,
+        String to,
+        @Nullable String recordedFrom,
+        String metric,
+        @Nullable String unit,
+        double threshold,
+        @Nullable Double recordedThreshold,
+        String text,
+        String bound,
+        String boundText,
+        List<SimulatedApp> apps,
+        List<MissingRange> missing)
+        implements JsonRecord {
+    /** How long an app really waited and how long it would have waited, with a sentence that compares the two. */
+    public record SimulatedApp(String app, String text, WaitingTime recorded, WaitingTime simulated)
+            implements JsonRecord {
+        static SimulatedApp read(Fields json) {
+            return new SimulatedApp(
+                    json.text("App"),
+                    json.text("Text"),
+                    WaitingTime.read(json.fields("Was")),
+                    WaitingTime.read(json.fields("WouldBe")));
+        }
+
+        @Override
+        public void write(JsonWriter json) {
+            json.put("App", app).put("Text", text).putRecord("Was", recorded).putRecord("WouldBe", simulated);
+        }
+    }
+
+    public static WhatIfResponse read(Fields json) {
+        return new WhatIfResponse(
+                json.text("Store"),
+                json.text("From"),
+                json.text("To"),
+                json.known("KnownFrom"),
+                json.text("Metric"),
+                json.known("Unit"),
+                json.number("Threshold", 0),
+                json.number("InForce"),
+                json.text("Text"),
+                json.text("Bound"),
+                json.text("BoundText"),
+                json.getRecords("Apps", SimulatedApp::read),
+                MissingRange.readAll(json));
+    }
+
+    @Override
+    public void write(JsonWriter json) {
+        json.put("Store", store)
+                .put("From", from)
+                .put("To", to)
+                .put("KnownFrom", recordedFrom)
+                .put("Metric", metric)
+                .put("Unit", unit)
+                .put("Threshold", threshold)
+                .put("InForce", recordedThreshold)
+                .put("Text", text)
+                .put("Bound", bound)
+                .put("BoundText", boundText)
+                .putRecords("Apps", apps);
+        MissingRange.writeAll(json, missing);
+    }
+}

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.time.Moment;
 import dev.freno.core.time.Moments;
+import dev.freno.server.responses.LastCheck;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,14 +48,6 @@ public final class RecentApps {
     private record AppAndAddress(String app, String remote) {}
 
     private record LastChecksByApp(long madeSeconds, Map<String, Long> lastSeconds) {}
-
-    /**
-     * The time of the last check that an app has sent from one address.
-     *
-     * @param checkedAtEpoch seconds since 1970-01-01T00:00Z
-     * @param minutesSinceChecked whole minutes, 0 or more
-     */
-    public record LastCheck(long checkedAtEpoch, long minutesSinceChecked) {}
 
     public RecentApps(Moments moments) {
         this.moments = moments;

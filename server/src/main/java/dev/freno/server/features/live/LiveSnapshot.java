@@ -3,6 +3,7 @@ package dev.freno.server.features.live;
 import dev.freno.server.events.Entry;
 import dev.freno.server.events.EventBus;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.LiveUpdate;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.List;
@@ -147,16 +148,18 @@ final class LiveSnapshot {
 
     private SnapshotUpdate buildUpdate(long clientVersion) {
         boolean isAll = clientVersion == NO_VERSION;
-        JsonWriter json = JsonWriter.object().put("Now", atMillis);
+        JsonWriter json = JsonWriter.object().put(LiveUpdate.NOW, atMillis);
         fields.changedAfter(clientVersion, false).forEach(part -> json.addRaw(part.json));
-        putList(json, "Stores", stores.changedAfter(clientVersion, false), isAll);
+        putList(json, LiveUpdate.STORES, stores.changedAfter(clientVersion, false), isAll);
         putList(json, "Apps", apps.changedAfter(clientVersion, false), isAll);
-        putList(json, "Events", events.changedAfter(clientVersion, false), isAll);
+        putList(json, LiveUpdate.EVENTS, events.changedAfter(clientVersion, false), isAll);
         List<JsonFragment> goneStores = stores.changedAfter(clientVersion, true);
         List<JsonFragment> goneApps = apps.changedAfter(clientVersion, true);
         if (!isAll && !(goneStores.isEmpty() && goneApps.isEmpty())) {
-            json.openObject("Gone")
-                    .put("Stores", goneStores.stream().map(JsonFragment::name).toList())
+            json.openObject(LiveUpdate.REMOVED)
+                    .put(
+                            LiveUpdate.STORES,
+                            goneStores.stream().map(JsonFragment::name).toList())
                     .put("Apps", goneApps.stream().map(JsonFragment::name).toList())
                     .closeObject();
         }

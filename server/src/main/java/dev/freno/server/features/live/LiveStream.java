@@ -15,6 +15,7 @@ import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.http.wire.UnsentBytes;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.LiveUpdate;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -258,7 +259,7 @@ final class LiveStream {
      */
     private static String callerField(Caller caller) {
         JsonWriter you = JsonWriter.object()
-                .openObject("You")
+                .openObject(LiveUpdate.CALLER)
                 .put("Name", caller.name())
                 .put("May", caller.level().text());
         return "," + you.closeObject().text().substring(1);

@@ -3,7 +3,6 @@ package dev.freno.server.features.live;
 import dev.freno.core.check.Verdict;
 import dev.freno.core.rules.AppName;
 import dev.freno.core.rules.AppRule;
-import dev.freno.core.rules.Exemption;
 import dev.freno.core.rules.Rule;
 import dev.freno.core.rules.Rules;
 import dev.freno.core.rules.SkippedHost;
@@ -15,10 +14,13 @@ import dev.freno.server.events.Event.Topic;
 import dev.freno.server.events.EventBus;
 import dev.freno.server.group.Member;
 import dev.freno.server.http.nodes.OtherNodes;
-import dev.freno.server.http.routes.NodeRoutes;
 import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.net.Fields;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.LiveRule;
+import dev.freno.server.responses.LiveUpdate;
+import dev.freno.server.responses.NodeSummary;
+import dev.freno.server.responses.ReloadStatus;
 import dev.freno.server.stores.check.LiveStore;
 import dev.freno.server.stores.check.Refusal;
 import dev.freno.server.stores.check.Waiting;
@@ -31,6 +33,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -222,7 +225,7 @@ final class LiveView {
         // If both an alert and an operator throttle the same app, the web page shows only the stronger rule. Also send
         // an operator's rule that an alert hides, so that the page can restore it when the operator undoes a change.
         List<Throttle> shown = List.copyOf(AppRule.byName(rules.throttles()));
-        putRules("Rules", shown);
+        putRules(LiveUpdate.THROTTLES, shown);
         Set<String> ofAlerts = shown.stream()
                 .filter(rule -> rule.alert() != null)
                 .map(Throttle::name)
@@ -232,8 +235,8 @@ final class LiveView {
                 rules.throttles().stream()
                         .filter(rule -> rule.alert() == null && ofAlerts.contains(rule.name()))
                         .toList());
-        putRules("Skipped", rules.skippedHosts());
-        putRules("Exempt", rules.exemptions());
+        putRules(LiveUpdate.SKIPPED_HOSTS, rules.skippedHosts());
+        putRules(LiveUpdate.EXEMPTIONS, rules.exemptions());
     }
 
     /**
@@ -255,19 +258,15 @@ final class LiveView {
      * @param name the leader's name, or null if no leader is known
      */
     private void putHead(@Nullable String name, @Nullable Long since, @Nullable Long nobodySince) {
-        JsonWriter head = JsonWriter.object()
-                .put("Node", node.group().status().serviceId())
-                .put("Leader", name)
-                .put("LeadsSince", since)
-                .put("NoLeaderSince", nobodySince)
-                .put(
-                        "Open",
-                        node.config()
-                                .openAccess(
-                                        node.access().identities().anonymous().level()))
-                .put("Forced", node.group().status().forced())
-                .put("Warnings", node.warnings().get());
-        NodeRoutes.putConfiguration(head, node.configuration().get());
+        JsonWriter head = JsonWriter.object(new NodeSummary(
+                node.group().status().serviceId(),
+                name,
+                since,
+                nobodySince,
+                node.config().openAccess(node.access().identities().anonymous().level()),
+                node.group().status().forced(),
+                node.warnings().get(),
+                ReloadStatus.of(node.configuration().get())));
         snapshot.put("Node", head.text(), () -> head);
     }
 
@@ -384,30 +383,27 @@ final class LiveView {
     }
 
     private void putRules(String name, List<? extends Rule> rules) {
-        snapshot.put(name, rules, () -> {
-            JsonWriter json = JsonWriter.object().openArray(name);
-            for (Rule rule : rules) {
-                json.openObject();
+        snapshot.put(
+                name,
+                rules,
+                () -> JsonWriter.object()
+                        .putRecords(
+                                name, rules.stream().map(LiveView::toLiveRule).toList()));
+    }
+
+    private static LiveRule toLiveRule(Rule rule) {
+        return new LiveRule(
+                rule instanceof SkippedHost,
                 switch (rule) {
-                    case Throttle throttle ->
-                        json.put("App", throttle.app())
-                                .put("Store", throttle.store())
-                                .put("Ratio", throttle.ratio());
-                    case Exemption exemption -> json.put("App", exemption.app()).put("Store", exemption.store());
-                    case SkippedHost host -> json.put("Host", host.host());
-                }
-                json.put("From", rule.origin().atMillis())
-                        .put(
-                                "Until",
-                                rule.expiry().isPermanent()
-                                        ? null
-                                        : rule.expiry().epochMillis())
-                        .put("By", rule.origin().who())
-                        .put("Reason", rule.origin().reason())
-                        .closeObject();
-            }
-            return json.closeArray();
-        });
+                    case AppRule appRule -> appRule.app();
+                    case SkippedHost host -> host.host();
+                },
+                rule instanceof AppRule appRule ? appRule.store() : null,
+                rule instanceof Throttle throttle ? Double.valueOf(throttle.ratio()) : null,
+                rule.origin().atMillis(),
+                rule.expiry().isPermanent() ? null : Long.valueOf(rule.expiry().epochMillis()),
+                rule.origin().who(),
+                rule.origin().reason());
     }
 
     /**
@@ -415,13 +411,14 @@ final class LiveView {
      * of stores and apps is copied unmodified.
      */
     private void applyLeaderResponse(Fields response) {
-        if (response.has("Node")) {
-            if (!response.text("Node").equals(response.text("Leader"))) {
+        NodeSummary sender = NodeSummary.readIfPresent(response);
+        if (sender != null) {
+            if (!sender.name().equals(sender.leader())) {
                 leaderIds.clear();
                 return;
             }
-            reportedLeader = response.text("Leader");
-            reportedLeaderSince = (long) response.number("LeadsSince", 0);
+            reportedLeader = sender.leader();
+            reportedLeaderSince = Objects.requireNonNullElse(sender.leaderSinceMillis(), 0L);
         }
         if (response.has("Nodes")) {
             long now = node.moments().now().epochMillis();
@@ -433,9 +430,9 @@ final class LiveView {
             JsonWriter nodes = JsonWriter.object().put("Nodes", response.list("Nodes"));
             snapshot.put("Nodes", nodes.text(), () -> nodes);
         }
-        copyItems(response, "Stores", snapshot.stores);
+        copyItems(response, LiveUpdate.STORES, snapshot.stores);
         copyItems(response, "Apps", snapshot.apps);
-        for (Fields event : response.all("Events")) {
+        for (Fields event : response.all(LiveUpdate.EVENTS)) {
             Entry entry = Entry.of(event);
             // Skip events that this version of freno cannot parse.
             if (entry != null) {
@@ -458,7 +455,7 @@ final class LiveView {
             names.add(name);
             parts.put(name, item, () -> JsonWriter.of(item).toString().strip());
         }
-        List<String> gone = response.fields("Gone").texts(list);
+        List<String> gone = response.fields(LiveUpdate.REMOVED).texts(list);
         parts.retain(response.has("After") ? name -> !gone.contains(name) : names::contains);
     }
 }

@@ -1,9 +1,11 @@
 package dev.freno.server.features.live;
 
 import dev.freno.core.time.Moment;
-import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.StoreStatus.RecentLoads;
 import dev.freno.server.stores.check.Refusal;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,12 +79,12 @@ final class LoadHistory {
         return completedSteps == 0 ? Double.NaN : rounded(loads[STEPS - 1]);
     }
 
-    void put(JsonWriter json) {
-        json.openArray("Past");
+    RecentLoads toRecentLoads() {
+        List<@Nullable Double> completed = new ArrayList<>(completedSteps);
         for (int i = STEPS - completedSteps; i < STEPS; i++) {
-            json.add(Float.isNaN(loads[i]) ? null : rounded(loads[i]));
+            completed.add(Float.isNaN(loads[i]) ? null : rounded(loads[i]));
         }
-        json.closeArray().put("PastTo", step * STEP.toMillis());
+        return new RecentLoads(completed, step * STEP.toMillis());
     }
 
     private static double rounded(float load) {

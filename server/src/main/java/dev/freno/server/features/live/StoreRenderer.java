@@ -18,6 +18,9 @@ import dev.freno.server.events.EventText;
 import dev.freno.server.http.check.Advice;
 import dev.freno.server.http.check.VerdictText;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.StoreStatus;
+import dev.freno.server.responses.StoreStatus.HostRow;
+import dev.freno.server.responses.StoreStatus.OtherHostRow;
 import dev.freno.server.sources.StoreInventory.InventoryState;
 import dev.freno.server.stores.report.StoreNote;
 import dev.freno.server.stores.report.StoreReport;
@@ -43,22 +46,6 @@ public final class StoreRenderer {
     private static final int RESEND_STEPS = 6;
 
     private StoreRenderer() {}
-
-    /**
-     * One host's state for one metric, as the web page shows it.
-     *
-     * @param ageMillis age of the value, or how long the host has been failing; null before the first probe
-     * @param failure the problem, as a phrase that follows the host's name; null if the host has a usable value
-     * @param detail further explanation of the value or of the failure
-     * @param why the {@link HostStatus} that excludes the host from the store's value; null if the host counts
-     */
-    private record HostRow(
-            String name,
-            @Nullable Double value,
-            @Nullable Long ageMillis,
-            @Nullable String failure,
-            @Nullable String detail,
-            @Nullable String why) {}
 
     /**
      * Adds a store's current state to the web page's live data.
@@ -148,42 +135,39 @@ public final class StoreRenderer {
                 history.last(),
                 (history.step() + Math.floorMod(name.hashCode(), RESEND_STEPS)) / RESEND_STEPS));
         hosts.forEach(host -> changeKey.add(Arrays.asList(
-                host.name, quantize(host.value, decisive.threshold()), host.failure, host.detail, host.why)));
-        others.forEach((other, followers) -> followers.forEach(host -> changeKey.add(
-                Arrays.asList(host.name, quantize(host.value, other.threshold()), host.failure, host.why))));
+                host.name(),
+                quantize(host.value(), decisive.threshold()),
+                host.failure(),
+                host.detail(),
+                host.exclusion())));
+        others.forEach((other, followers) -> followers.forEach(host -> changeKey.add(Arrays.asList(
+                host.name(), quantize(host.value(), other.threshold()), host.failure(), host.exclusion()))));
 
         snapshot.stores.put(name, changeKey, () -> {
-            JsonWriter json = JsonWriter.object().put("Name", name).put("Short", shortName);
-            if (verdict.findings().size() > 1) {
-                json.put("Metric", metric.name());
-            }
-            json.put("Threshold", decisive.threshold())
-                    .put("Unit", metric.unit())
-                    .put("Reason", verdict.reason())
-                    .put(
-                            "Message",
-                            blocker == null ? VerdictText.of(verdict.reason(), decisive) : VerdictText.message(verdict))
-                    .put("Since", since)
-                    .put("Host", worst)
-                    .put("Value", value)
-                    .put("Load", value == null ? null : decisive.shownLoad())
-                    .put("Failure", failure)
-                    .put("Hint", hint)
-                    .put("Waiting", waiting)
-                    .put("Held", held);
-            history.put(json);
-            report.notes().forEach(note -> note.put(json));
-            json.openArray("Hosts");
-            hosts.forEach(host -> put(json.openObject(), host).closeObject());
-            json.closeArray();
-            if (!others.isEmpty()) {
-                json.openArray("Followers");
-                others.forEach((other, followers) -> followers.forEach(host -> put(json.openObject(), host)
-                        .put("Threshold", other.threshold())
-                        .put("Unit", other.unit())
-                        .closeObject()));
-                json.closeArray();
-            }
+            List<OtherHostRow> otherHosts = new ArrayList<>();
+            others.forEach((other, rows) ->
+                    rows.forEach(row -> otherHosts.add(new OtherHostRow(row, other.threshold(), other.unit()))));
+            StoreStatus status = new StoreStatus(
+                    name,
+                    shortName,
+                    verdict.findings().size() > 1 ? metric.name() : null,
+                    decisive.threshold(),
+                    metric.unit(),
+                    verdict.reason().toString(),
+                    blocker == null ? VerdictText.of(verdict.reason(), decisive) : VerdictText.message(verdict),
+                    since,
+                    worst,
+                    value,
+                    value == null ? null : decisive.shownLoad(),
+                    failure,
+                    hint,
+                    waiting,
+                    held,
+                    history.toRecentLoads(),
+                    hosts,
+                    others.isEmpty() ? null : otherHosts);
+            JsonWriter json = JsonWriter.object();
+            status.write(json, notesJson -> report.notes().forEach(note -> note.put(notesJson)));
             return json.closeObject().text();
         });
     }
@@ -197,28 +181,18 @@ public final class StoreRenderer {
         List<@Nullable Object> changeKey = Arrays.<@Nullable Object>asList(shortName, since, history.step());
         snapshot.stores.put(store.toString(), changeKey, () -> {
             String why = "freno cannot show it because of a bug: see the log of this node";
-            JsonWriter json = JsonWriter.object()
-                    .put("Name", store)
-                    .put("Short", shortName)
-                    .put("Threshold", 0)
-                    .put("Reason", since == null ? Reason.OK : Reason.PROBE_FAILED)
-                    .put("Message", since == null ? "" : why)
-                    .put("Since", since)
-                    .put("Hint", why)
-                    .put("Waiting", List.of())
-                    .put("Held", List.of());
-            history.put(json);
-            return json.openArray("Hosts").closeArray().closeObject().text();
+            JsonWriter json = JsonWriter.object();
+            StoreStatus.writePlaceholder(
+                    json,
+                    store.toString(),
+                    shortName,
+                    (since == null ? Reason.OK : Reason.PROBE_FAILED).toString(),
+                    since == null ? "" : why,
+                    since,
+                    why,
+                    history.toRecentLoads());
+            return json.closeObject().text();
         });
-    }
-
-    private static JsonWriter put(JsonWriter json, HostRow host) {
-        return json.put("Name", host.name)
-                .put("Value", host.value)
-                .put("AgeMillis", host.ageMillis)
-                .put("Failure", host.failure)
-                .put("Detail", host.detail)
-                .put("Why", host.why);
     }
 
     /**

@@ -20,6 +20,7 @@ import dev.freno.server.http.wire.Answer;
 import dev.freno.server.http.wire.NodeParts;
 import dev.freno.server.net.JsonWriter;
 import dev.freno.server.net.Worker;
+import dev.freno.server.responses.DebugVarsResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
@@ -108,7 +109,7 @@ final class Metrics implements Feature {
                 .limit(MAX_RULES)
                 .forEach(throttle -> vars.put("throttled_states." + throttle.name(), 1));
         vars.put("recent-apps", counters.recentApps().size());
-        vars.put("process.id", ProcessHandle.current().pid());
+        vars.put(DebugVarsResponse.PROCESS_ID, ProcessHandle.current().pid());
         vars.put("process.uptime-seconds", uptime);
         vars.put(
                 "jvm.heap-used-bytes",

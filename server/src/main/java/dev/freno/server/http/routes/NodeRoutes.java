@@ -3,9 +3,7 @@ package dev.freno.server.http.routes;
 import dev.freno.core.check.Finding;
 import dev.freno.core.store.InstanceKey;
 import dev.freno.core.time.Moment;
-import dev.freno.server.config.ConfigLoader.ConfigStatus;
 import dev.freno.server.counters.HealthMonitor;
-import dev.freno.server.counters.RecentApps.LastCheck;
 import dev.freno.server.group.DomainServices;
 import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.GroupStatus;
@@ -21,6 +19,13 @@ import dev.freno.server.http.wire.Parameters;
 import dev.freno.server.http.wire.Rejected;
 import dev.freno.server.net.Fields;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.ConsensusStatusResponse;
+import dev.freno.server.responses.GroupResponse;
+import dev.freno.server.responses.GroupResponse.MemberEntry;
+import dev.freno.server.responses.GroupResponse.RaftPeerEntry;
+import dev.freno.server.responses.GroupResponse.RaftState;
+import dev.freno.server.responses.LastCheck;
+import dev.freno.server.responses.ReloadStatus;
 import dev.freno.server.stores.check.Checker;
 import dev.freno.server.stores.check.LiveStore;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -35,13 +40,12 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The routes that report on the node and its group: leadership, members, aggregated metrics and recent apps. */
 public final class NodeRoutes {
     private static final int DECIMALS = 6;
     private static final int BRIEF_DECIMALS = 3;
-    /** The maximum number of errors that are listed for a rejected configuration. A broken file can have thousands. */
-    private static final int MAX_REASONS = 20;
 
     private final Answer leads = Answer.json(JsonWriter.of("HTTP 200"));
     private final Answer follows =
@@ -66,74 +70,54 @@ public final class NodeRoutes {
      */
     Answer members(Call call) throws Rejected {
         GroupReport report = "true".equals(call.query("look")) ? node.group().look() : null;
-        JsonWriter json = JsonWriter.object()
-                .put("Leader", node.group().status().leader())
-                .openArray("Members");
-        for (Member member : node.group().members()) {
-            Duration sinceAnswer = member.sinceAnswer();
-            json.openObject()
-                    .put("Name", member.name())
-                    .putKnown("Http", member.http())
-                    .put("Leads", member.leads())
-                    .put("Self", member.self())
-                    .putKnown("Answers", member.answers())
-                    .putKnown("EntriesBehind", member.entriesBehind())
-                    .putKnown("SinceAnswerMillis", sinceAnswer == null ? null : sinceAnswer.toMillis());
-            putAbout(json, member.about()).closeObject();
-        }
-        json.closeArray().put("Warnings", node.warnings().get());
-        if (report != null) {
-            putReport(json, report);
-        }
-        return Answer.json(putConfiguration(json, node.configuration().get()));
+        return Answer.json(new GroupResponse(
+                node.group().status().leader(),
+                node.group().members().stream().map(NodeRoutes::toMemberEntry).toList(),
+                node.warnings().get(),
+                report == null ? null : Objects.toString(report.leaderHttp(), null),
+                report == null
+                        ? null
+                        : report.nodes().entrySet().stream()
+                                .map(peer -> toPeerEntry(peer.getKey(), peer.getValue(), report.about(peer.getKey())))
+                                .toList(),
+                ReloadStatus.of(node.configuration().get())));
     }
 
-    private static JsonWriter putAbout(JsonWriter json, PeerAbout about) {
-        Duration ahead = about.clockAhead();
-        return json.putKnown("Version", about.version())
-                .putKnown("ClockAheadMillis", ahead == null ? null : ahead.toMillis());
+    private static MemberEntry toMemberEntry(Member member) {
+        return new MemberEntry(
+                member.name(),
+                Objects.toString(member.http(), null),
+                member.leads(),
+                member.self(),
+                member.answers(),
+                member.entriesBehind(),
+                toMillis(member.sinceAnswer()),
+                member.about().version(),
+                toMillis(member.about().clockAhead()));
     }
 
-    /** Writes each node's raft state (role, term, commit index, members) as JSON, for {@code freno group status}. */
-    private static void putReport(JsonWriter json, GroupReport report) {
-        json.putKnown("LeaderHttp", report.leaderHttp()).openArray("Nodes");
-        report.nodes().forEach((name, state) -> {
-            json.openObject().put("Name", name);
-            switch (state) {
-                case PeerState.Unreachable silent -> json.put("Why", silent.why());
-                case PeerState.Empty empty -> json.put("Ready", empty.ready());
-                case PeerState.Member member ->
-                    json.put("Role", member.role())
-                            .put("Term", member.term())
-                            .put("Committed", member.committed())
-                            .put("Applied", member.applied())
-                            .put(
-                                    "Members",
-                                    member.members().stream()
-                                            .map(InstanceKey::toString)
-                                            .sorted()
-                                            .toList())
-                            .put("Forced", report.about(name).forced());
+    private static RaftPeerEntry toPeerEntry(InstanceKey address, PeerState state, PeerAbout about) {
+        String name = address.toString();
+        Long clockAhead = toMillis(about.clockAhead());
+        return switch (state) {
+            case PeerState.Unreachable(String why) ->
+                new RaftPeerEntry(name, why, null, null, about.version(), clockAhead);
+            case PeerState.Empty(boolean ready) ->
+                new RaftPeerEntry(name, null, ready, null, about.version(), clockAhead);
+            case PeerState.Member member -> {
+                List<String> members = member.members().stream()
+                        .map(InstanceKey::toString)
+                        .sorted()
+                        .toList();
+                RaftState raft = new RaftState(
+                        member.role(), member.term(), member.committed(), member.applied(), members, about.forced());
+                yield new RaftPeerEntry(name, null, null, raft, about.version(), clockAhead);
             }
-            putAbout(json, report.about(name)).closeObject();
-        });
-        json.closeArray();
+        };
     }
 
-    /**
-     * Writes the JSON object {@code Configuration}: which configuration files were read and when, why a reload was
-     * rejected, and which changes take effect only after a restart.
-     */
-    public static JsonWriter putConfiguration(JsonWriter json, ConfigStatus status) {
-        return json.openObject("Configuration")
-                .put("Files", status.files())
-                .put("ReadAt", status.readMillis())
-                .put("Since", status.sinceMillis())
-                .put("Refused", status.refused().stream().limit(MAX_REASONS).toList())
-                .put(
-                        "AfterRestart",
-                        status.afterRestart().stream().limit(MAX_REASONS).toList())
-                .closeObject();
+    private static @Nullable Long toMillis(@Nullable Duration duration) {
+        return duration == null ? null : Long.valueOf(duration.toMillis());
     }
 
     Answer leader() {
@@ -151,25 +135,23 @@ public final class NodeRoutes {
         GroupStatus status = node.group().status();
         DomainServices services = status.services();
         Map<String, String> leaders = services == null ? null : new TreeMap<>(services.leadersByDomain());
-        return Answer.json(JsonWriter.object()
-                .put("ServiceID", status.serviceId())
-                .put("Healthy", status.healthy())
-                .put("IsLeader", status.leading())
-                .put("Leader", Objects.requireNonNullElse(status.leader(), ""))
-                .put("State", status.state())
-                .put("Domain", node.config().identity().domain())
-                .put("ShareDomain", node.config().identity().shareDomain())
-                .put("ShareDomainServices", leaders)
-                // ShareDomainServicesList includes this node itself, as in the original freno.
-                .put(
-                        "ShareDomainServicesList",
-                        leaders == null
-                                ? null
-                                : Stream.concat(Stream.of(status.serviceId()), leaders.values().stream())
-                                        .sorted()
-                                        .toList())
-                .put("HealthyDomainServicesList", services == null ? null : services.healthy())
-                .put("Forced", status.forced()));
+        return Answer.json(new ConsensusStatusResponse(
+                status.serviceId(),
+                status.healthy(),
+                status.leading(),
+                Objects.requireNonNullElse(status.leader(), ""),
+                status.state(),
+                node.config().identity().domain(),
+                node.config().identity().shareDomain(),
+                leaders,
+                // The list of the share domain's leaders includes this node, as in the original freno.
+                leaders == null
+                        ? null
+                        : Stream.concat(Stream.of(status.serviceId()), leaders.values().stream())
+                                .sorted()
+                                .toList(),
+                services == null ? null : services.healthy(),
+                status.forced()));
     }
 
     Answer aggregatedMetrics(Call call) throws Rejected {
@@ -223,17 +205,12 @@ public final class NodeRoutes {
                 continue;
             }
             for (String client : peerChecks.keySet()) {
-                Fields check = peerChecks.fields(client);
-                LastCheck last = new LastCheck(
-                        (long) check.number("CheckedAtEpoch", 0), (long) check.number("MinutesSinceChecked", 0));
+                LastCheck last = LastCheck.read(peerChecks.fields(client));
                 checks.merge(client, last, (one, other) -> one.checkedAtEpoch() < other.checkedAtEpoch() ? other : one);
             }
         }
         JsonWriter json = JsonWriter.object();
-        checks.forEach((client, check) -> json.openObject(client)
-                .put("CheckedAtEpoch", check.checkedAtEpoch())
-                .put("MinutesSinceChecked", check.minutesSinceChecked())
-                .closeObject());
+        checks.forEach(json::putRecord);
         return Answer.json(json);
     }
 }

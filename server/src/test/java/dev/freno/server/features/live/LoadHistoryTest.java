@@ -11,9 +11,7 @@ class LoadHistoryTest {
     private final LoadHistory history = new LoadHistory(0);
 
     private String past() {
-        JsonWriter json = JsonWriter.object();
-        history.put(json);
-        return json.text();
+        return JsonWriter.object(history.toRecentLoads()).text();
     }
 
     @Test

@@ -1,0 +1,16 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.Fields;
+
+/**
+ * The one variable that the command line uses from the response of {@code /debug/vars}.
+ *
+ * @param processId the node's process id, to which {@code freno config reload} sends SIGHUP; -1 if it is not reported
+ */
+public record DebugVarsResponse(long processId) {
+    public static final String PROCESS_ID = "process.id";
+
+    public static DebugVarsResponse read(Fields json) {
+        return new DebugVarsResponse(json.getLong(PROCESS_ID, -1));
+    }
+}

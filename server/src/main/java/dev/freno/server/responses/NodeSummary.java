@@ -1,0 +1,59 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The top-level fields of {@code /now} that describe the responding node and its leader. An update has all of these
+ * fields or none. Times are in epoch milliseconds.
+ *
+ * @param leader the name of the leader; null if the group has none, or if the responding node cannot reach it
+ * @param noLeaderSinceMillis the time since which the group has had no leader; null while it has one
+ * @param openAccessWarning a warning that other machines can change rules without a login; null if they cannot
+ * @param isForced whether the node acts as leader because of {@code ForceLeadership}
+ */
+public record NodeSummary(
+        String name,
+        @Nullable String leader,
+        @Nullable Long leaderSinceMillis,
+        @Nullable Long noLeaderSinceMillis,
+        @Nullable String openAccessWarning,
+        boolean isForced,
+        List<String> warnings,
+        ReloadStatus configuration)
+        implements JsonRecord {
+    /** The summary of a node that has reported nothing yet: no name, no leader and no warnings. */
+    public static final NodeSummary UNKNOWN = read(new Fields());
+
+    /** Reads the node's summary from a response of {@code /now}, or returns null for an update that omits it. */
+    public static @Nullable NodeSummary readIfPresent(Fields json) {
+        return json.containsKey("Node") || json.containsKey("Leader") ? read(json) : null;
+    }
+
+    private static NodeSummary read(Fields json) {
+        return new NodeSummary(
+                json.text("Node"),
+                json.known("Leader"),
+                json.getLong("LeadsSince"),
+                json.getLong("NoLeaderSince"),
+                json.known("Open"),
+                json.flag("Forced"),
+                json.texts("Warnings"),
+                ReloadStatus.readFrom(json));
+    }
+
+    @Override
+    public void write(JsonWriter json) {
+        json.put("Node", name)
+                .put("Leader", leader)
+                .put("LeadsSince", leaderSinceMillis)
+                .put("NoLeaderSince", noLeaderSinceMillis)
+                .put("Open", openAccessWarning)
+                .put("Forced", isForced)
+                .put("Warnings", warnings);
+        configuration.writeInto(json);
+    }
+}

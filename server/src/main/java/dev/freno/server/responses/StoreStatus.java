@@ -1,0 +1,188 @@
+package dev.freno.server.responses;
+
+import dev.freno.server.net.Fields;
+import dev.freno.server.net.JsonRecord;
+import dev.freno.server.net.JsonWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The current state of one store and its hosts, as {@code /now} lists it. If the store has several metrics, the value,
+ * threshold, unit and hosts are those of the metric that decides its checks.
+ *
+ * @param name the store as {@code type/name}
+ * @param shortName the store's name, without its type if that is unambiguous
+ * @param metric the name of the deciding metric; null if the store has only one metric
+ * @param reason the reason code that a check would get from the store, such as {@code OK} or {@code STALE}
+ * @param refusingSinceMillis the epoch milliseconds since which the store refuses writes; null while it allows them
+ * @param host the database server with the worst value or the failure; null if no single server is the cause
+ * @param load the value as a multiple of the threshold; null if there is no value
+ * @param failure the problem of that server as a phrase that follows its name, or the problem of the whole store
+ * @param hint advice or a warning for operators, without a final full stop; null if there is none
+ * @param waitingApps the apps that the store currently refuses, the one with the most refused checks first
+ * @param throttledApps the apps that a throttle refuses on this store
+ * @param otherHosts the hosts of further metrics, such as the replication slots of a PostgreSQL primary; null if the
+ *     store has no such metrics
+ */
+public record StoreStatus(
+        String name,
+        String shortName,
+        @Nullable String metric,
+        @Nullable Double threshold,
+        @Nullable String unit,
+        String reason,
+        String message,
+        @Nullable Long refusingSinceMillis,
+        @Nullable String host,
+        @Nullable Double value,
+        @Nullable Double load,
+        @Nullable String failure,
+        @Nullable String hint,
+        List<String> waitingApps,
+        List<String> throttledApps,
+        RecentLoads recentLoads,
+        List<HostRow> hosts,
+        @Nullable List<OtherHostRow> otherHosts) {
+    /**
+     * A store's highest load in each five-second step of the last 15 minutes.
+     *
+     * @param loads the loads, oldest first; null for a step in which the store lacked a value
+     * @param endMillis the end of the last step in epoch milliseconds; null if the node reports no loads
+     */
+    public record RecentLoads(
+            List<@Nullable Double> loads, @Nullable Long endMillis) implements JsonRecord {
+        static RecentLoads read(Fields json) {
+            return new RecentLoads(json.numbers("Past"), json.getLong("PastTo"));
+        }
+
+        @Override
+        public void write(JsonWriter json) {
+            json.put("Past", loads).put("PastTo", endMillis);
+        }
+    }
+
+    /**
+     * The state of one database server for one metric.
+     *
+     * @param ageMillis the age of the value, or how long the server has been failing; null before the first probe
+     * @param failure the problem, as a phrase that follows the server's name; null if the server has a usable value
+     * @param detail further explanation of the value or of the failure
+     * @param exclusion why the server's value does not count, such as {@code SKIPPED}; null if the value counts
+     */
+    public record HostRow(
+            String name,
+            @Nullable Double value,
+            @Nullable Long ageMillis,
+            @Nullable String failure,
+            @Nullable String detail,
+            @Nullable String exclusion)
+            implements JsonRecord {
+        static HostRow read(Fields json) {
+            return new HostRow(
+                    json.text("Name"),
+                    json.number("Value"),
+                    json.getLong("AgeMillis"),
+                    json.known("Failure"),
+                    json.known("Detail"),
+                    json.known("Why"));
+        }
+
+        @Override
+        public void write(JsonWriter json) {
+            json.put("Name", name)
+                    .put("Value", value)
+                    .put("AgeMillis", ageMillis)
+                    .put("Failure", failure)
+                    .put("Detail", detail)
+                    .put("Why", exclusion);
+        }
+    }
+
+    /** A host of a metric that does not currently decide the store's checks, with that metric's threshold and unit. */
+    public record OtherHostRow(
+            HostRow host, double threshold, @Nullable String unit) implements JsonRecord {
+        static OtherHostRow read(Fields json) {
+            return new OtherHostRow(HostRow.read(json), json.number("Threshold", 0), json.known("Unit"));
+        }
+
+        @Override
+        public void write(JsonWriter json) {
+            host.write(json);
+            json.put("Threshold", threshold).put("Unit", unit);
+        }
+    }
+
+    static StoreStatus read(Fields json) {
+        return new StoreStatus(
+                json.text("Name"),
+                json.text("Short"),
+                json.known("Metric"),
+                json.number("Threshold"),
+                json.known("Unit"),
+                json.text("Reason"),
+                json.text("Message"),
+                json.getLong("Since"),
+                json.known("Host"),
+                json.number("Value"),
+                json.number("Load"),
+                json.known("Failure"),
+                json.known("Hint"),
+                json.texts("Waiting"),
+                json.texts("Held"),
+                RecentLoads.read(json),
+                json.getRecords("Hosts", HostRow::read),
+                json.has("Followers") ? json.getRecords("Followers", OtherHostRow::read) : null);
+    }
+
+    /**
+     * Writes the store's fields into an open JSON object.
+     *
+     * @param notes the fields that features add to the store, such as the accounts that write to it
+     */
+    public void write(JsonWriter json, JsonRecord notes) {
+        json.put("Name", name)
+                .put("Short", shortName)
+                .putKnown("Metric", metric)
+                .put("Threshold", threshold)
+                .put("Unit", unit)
+                .put("Reason", reason)
+                .put("Message", message)
+                .put("Since", refusingSinceMillis)
+                .put("Host", host)
+                .put("Value", value)
+                .put("Load", load)
+                .put("Failure", failure)
+                .put("Hint", hint)
+                .put("Waiting", waitingApps)
+                .put("Held", throttledApps);
+        recentLoads.write(json);
+        notes.write(json);
+        json.putRecords("Hosts", hosts);
+        if (otherHosts != null) {
+            json.putRecords("Followers", otherHosts);
+        }
+    }
+
+    /** Writes a store without its measurements and hosts, as a placeholder for a store that cannot be rendered. */
+    public static void writePlaceholder(
+            JsonWriter json,
+            String name,
+            String shortName,
+            String reason,
+            String message,
+            @Nullable Long refusingSinceMillis,
+            String hint,
+            RecentLoads recentLoads) {
+        json.put("Name", name)
+                .put("Short", shortName)
+                .put("Threshold", 0)
+                .put("Reason", reason)
+                .put("Message", message)
+                .put("Since", refusingSinceMillis)
+                .put("Hint", hint)
+                .put("Waiting", List.of())
+                .put("Held", List.of());
+        recentLoads.write(json);
+        json.put("Hosts", List.of());
+    }
+}

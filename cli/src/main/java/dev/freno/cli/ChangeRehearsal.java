@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * lib/train} calls this class after an installation.
  */
 final class ChangeRehearsal {
-    /** No server listens here, so each login fails at once. */
+    /** A database address at which no server listens, so that each login of the training run fails at once. */
     private static final String NO_SERVER = "127.0.0.1:1";
 
     private static final String STORES = """
@@ -30,7 +30,7 @@ final class ChangeRehearsal {
                "Clusters": {"train": {"StaticHostsSettings": {"Hosts": ["%1$s"]}}}}}
             """.formatted(NO_SERVER);
 
-    /** One class from each jar from which a job loads further classes after logging in to the database. */
+    /** Identifies each jar whose classes a job loads after the database login, by one class file in that jar. */
     private static final List<String> JARS = List.of(
             "dev/freno/cli/Freno.class",
             "dev/freno/client/Freno.class",

@@ -25,9 +25,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Merges the classes that client commands such as {@code freno check} need into one jar, for a faster start. The JVM
- * searches every jar on the class path for the optional classes that picocli probes for. Picocli's class files are also
- * upgraded, because the JVM's class archive excludes their old format.
+ * Merges the classes that client commands such as {@code freno check} need into one jar, for a faster start. With many
+ * jars, the JVM searches each of them for the optional classes that picocli looks for. Picocli's class files are also
+ * converted to a newer format, because the JVM's class archive skips old ones.
  */
 final class CommandsJar {
     private static final List<String> NEEDED =

@@ -94,8 +94,8 @@ public final class Freno extends FrenoCommand {
     private ServeCommand.Flags flags = new ServeCommand.Flags();
 
     /**
-     * Returns a factory for each subcommand. Creation is lazy, because loading all of them takes longer than most need
-     * to run.
+     * Returns a factory for each subcommand. Subcommands are created lazily, because loading all their classes takes
+     * longer than most commands need to run.
      */
     private static Map<String, Supplier<Object>> subcommandFactories() {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
@@ -163,8 +163,8 @@ public final class Freno extends FrenoCommand {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setHelpFactory(PlainHelp::new);
         line.setParameterExceptionHandler(Freno::printUsageError);
-        // With its default execution strategy, picocli redirects its errors to System.err whenever that stream is
-        // replaced, which Vert.x does briefly. A custom strategy prevents this.
+        // Use a custom execution strategy. With the default one, picocli redirects its errors to System.err whenever
+        // that stream is replaced, which Vert.x does briefly.
         line.setExecutionStrategy(parsed -> {
             if (parsed.hasSubcommand() && !parsed.matchedOptions().isEmpty()) {
                 line.getErr()
@@ -257,7 +257,7 @@ public final class Freno extends FrenoCommand {
         if (flags.load(spec.commandLine()) == null) {
             return FAILED;
         }
-        spec.commandLine().usage(programOut()); // in colours
+        spec.commandLine().usage(programOut()); // the unfiltered stream keeps picocli's colours
         return FINE;
     }
 

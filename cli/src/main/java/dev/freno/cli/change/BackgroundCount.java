@@ -7,13 +7,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the matching rows on a second connection while the job runs. It counts again after 10, 20, 40 … minutes, since
- * the application may add rows. A count that fails is no error: the progress is then shown by the rows read.
+ * Counts the rows that match a job's condition on a second connection, while the job runs. The count is repeated after
+ * 10, 20, 40 … minutes, since the application may add rows. If a count fails, the job continues, and its progress is
+ * estimated from the rows read.
  *
- * <p>For the job's thread.
+ * <p>Not thread-safe: only the job's thread may call this class.
  */
 final class BackgroundCount implements AutoCloseable {
-    /** How long the first chunk waits for the count, so that people usually see the number before rows change. */
+    /** How long a job pauses after its first chunk for the row count, so that the user sees the number early. */
     private static final Duration HEAD_START = Duration.ofMillis(500);
 
     private static final Duration FIRST_INTERVAL = Duration.ofMinutes(10);
@@ -32,7 +33,7 @@ final class BackgroundCount implements AutoCloseable {
         this.canceller = canceller;
     }
 
-    /** Takes the snapshot for a count, and returns without waiting for the result. Call it between steps. */
+    /** Starts counting the matching rows in the background. Call it only between two chunks of the job. */
     void start() {
         startedNanos = System.nanoTime();
         long changedBefore = view.changed();
@@ -66,7 +67,7 @@ final class BackgroundCount implements AutoCloseable {
         }
     }
 
-    /** Starts the next count if it is due. Call it between steps. */
+    /** Counts the matching rows again if the interval has passed. Call it only between two chunks of the job. */
     void repeatIfDue() {
         if (thread != null && !thread.isAlive() && System.nanoTime() - startedNanos > interval.toNanos()) {
             interval = interval.multipliedBy(2);
@@ -74,7 +75,7 @@ final class BackgroundCount implements AutoCloseable {
         }
     }
 
-    /** Ends a count that is still running, on the server too. */
+    /** Cancels the row count on the database server if that query is still running. */
     @Override
     public void close() {
         isClosed = true;

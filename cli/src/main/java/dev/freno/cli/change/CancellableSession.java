@@ -31,22 +31,28 @@ import org.postgresql.PGConnection;
  * <p>Thread-safe.
  */
 final class CancellableSession implements InvocationHandler {
-    /** The columns by which {@link #postgresBackend} finds a session again. */
+    /** Selects the backend's pid and the transaction's start time, which identify a session to cancel on PostgreSQL. */
     static final String POSTGRES_IDENTITY = "pg_backend_pid() AS pid, extract(epoch FROM now()) AS began";
 
-    /** After a failover, the same host name leads to a server on which the connection id belongs to another session. */
+    /**
+     * Identifies a MySQL server before {@code KILL QUERY}. After a failover, the same host name leads to another
+     * server, on which the connection id belongs to another session.
+     */
     private static final String MYSQL_SERVER = "CONCAT_WS(':', @@hostname, @@port, @@server_id)";
 
     private static final String TRANSACTION_ROLLBACK = "40000";
 
-    /** Ends the statement of one session, using another connection to the same server. */
+    /** A session on the database server, whose running statement can be cancelled through a second connection. */
     private interface Backend {
         void cancel(Connection other) throws SQLException;
     }
 
     private final Connection connection;
 
-    /** The backend between transactions; null behind a PostgreSQL pooler, which assigns one to each transaction. */
+    /**
+     * The server process that serves this connection for its whole life. Null behind a PostgreSQL pooler, which assigns
+     * a process to each transaction.
+     */
     private final @Nullable Backend sessionBackend;
 
     private @Nullable Backend backend;
@@ -61,7 +67,7 @@ final class CancellableSession implements InvocationHandler {
         this.backend = sessionBackend;
     }
 
-    /** Takes over a new connection in autocommit mode. */
+    /** Wraps a new connection, which must be in autocommit mode. Closes the connection if the wrapping fails. */
     static CancellableSession of(Connection connection, boolean isPostgres) throws SQLException {
         try {
             return new CancellableSession(
@@ -72,7 +78,7 @@ final class CancellableSession implements InvocationHandler {
         }
     }
 
-    /** The session behind a connection that {@link #proxy} has returned; null for any other connection. */
+    /** Returns the cancellable session of a connection that {@link #proxy} created; null for any other connection. */
     static @Nullable CancellableSession behind(Connection connection) {
         return Proxy.isProxyClass(connection.getClass())
                         && Proxy.getInvocationHandler(connection) instanceof CancellableSession session
@@ -91,7 +97,10 @@ final class CancellableSession implements InvocationHandler {
         };
     }
 
-    /** A pooler gives the driver an invented process id at login. */
+    /**
+     * Returns the PostgreSQL backend of a direct connection, or null behind a pooler. A pooler such as PgBouncer is
+     * detected by the process id that it sends at login, which differs from {@code pg_backend_pid()}.
+     */
     private static @Nullable Backend directPostgresBackend(Connection connection) throws SQLException {
         Map<String, String> identity =
                 Sql.rows(connection, "SELECT " + POSTGRES_IDENTITY).getFirst();
@@ -120,7 +129,7 @@ final class CancellableSession implements InvocationHandler {
     }
 
     /**
-     * Records that a transaction has begun.
+     * Records that a transaction has begun, and which backend serves the transaction behind a PostgreSQL pooler.
      *
      * @param postgresIdentity a row with {@link #POSTGRES_IDENTITY} from this transaction; empty on MySQL
      */
@@ -131,7 +140,7 @@ final class CancellableSession implements InvocationHandler {
         }
     }
 
-    /** The purpose of the open transaction; null between transactions. */
+    /** Returns whether the open transaction changes, searches or counts rows; null between transactions. */
     synchronized @Nullable Purpose purpose() {
         return purpose;
     }
@@ -140,7 +149,10 @@ final class CancellableSession implements InvocationHandler {
         return isClosed;
     }
 
-    /** Ends the running statement, if there is one, and keeps this connection from committing again. */
+    /**
+     * Cancels the running statement through the connection {@code other}, and makes all later commits of this session
+     * fail. Does nothing during a commit or rollback.
+     */
     synchronized void cancel(Connection other) throws SQLException {
         if (!isEndingTransaction && !isClosed && backend != null) {
             isCancelled = true;
@@ -149,9 +161,9 @@ final class CancellableSession implements InvocationHandler {
     }
 
     /**
-     * Closes the socket under a statement that could not be cancelled.
+     * Aborts the connection, as a last resort if its statement could not be cancelled.
      *
-     * @return false if a commit is under way, which is left alone
+     * @return false if the connection is closed already, or if a commit or rollback is under way, which is left alone
      */
     synchronized boolean abandon() {
         if (isEndingTransaction || isClosed) {
@@ -159,12 +171,12 @@ final class CancellableSession implements InvocationHandler {
         }
         isCancelled = true;
         isClosed = true;
-        // MariaDB's driver first tries to connect to the server, which may not answer.
+        // Abort on another thread: MariaDB's driver first opens a second connection, which can hang.
         Thread.ofVirtual().start(() -> {
             try {
                 connection.abort(Runnable::run);
             } catch (SQLException alreadyClosed) {
-                // The statement has ended by itself.
+                // The connection is closed already, so there is nothing left to abort.
             }
         });
         return true;

@@ -14,15 +14,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of {@code freno change}, or one job that follows from them.
+ * The parsed arguments of {@code freno change}, for the whole command or for one statement of its script. Immutable.
  *
- * <p>Immutable.
- *
- * @param task the options or the statements
- * @param name of the job's checkpoint; empty for a name that is made from the task
- * @param guard decides when the job may write
+ * @param task the rows to change, given as options such as {@code --delete-from} or as SQL statements
+ * @param name the value of {@code --name}, which names the job's checkpoint; empty to derive a name from the task
+ * @param guard the settings that decide when the job may write
  * @param pace how long chunks, waits for locks, and the whole run may take
- * @param mostRows how many rows each statement may match; null for any number
+ * @param mostRows the value of {@code --at-most}: how many rows each statement may match; null for no limit
  */
 public record Change(
         Task task,
@@ -33,7 +31,10 @@ public record Change(
     private static final int NAME_DIGITS = 12;
     private static final int LONGEST_PREFIX = 100;
 
-    /** The table that a statement begins with. It is part of the job's name, so this pattern must not change. */
+    /**
+     * Extracts the table from the start of a DELETE or UPDATE. The table goes into the checkpoint's name, so after a
+     * change of this pattern, stopped jobs might no longer find their checkpoints.
+     */
     private static final Pattern TABLE = Pattern.compile(
             "(?is)\\s*(?:DELETE(?:\\s+(?:LOW_PRIORITY|QUICK|IGNORE))*+\\s+FROM"
                     + "|UPDATE(?:\\s+(?:LOW_PRIORITY|IGNORE)(?=\\s))*+)(?:\\s+ONLY(?=[\\s(]))?+\\s+((?:`[^`]*`|\"[^\"]*\"|[^\\s(`\"])+).*");
@@ -62,7 +63,7 @@ public record Change(
         };
     }
 
-    /** The verb for the changed rows in messages. */
+    /** Returns the verb with which messages describe the job's rows: "deleted", "moved" or "changed". */
     String verb() {
         return switch (task) {
             case Task.Delete delete -> delete.archive() == null ? "deleted" : "moved";
@@ -71,10 +72,10 @@ public record Change(
     }
 
     /**
-     * The name of the checkpoint for options, or for statements with {@code {chunk}}. It must not change between
-     * releases, since a stopped job is found by it.
+     * Returns the checkpoint's name for a job given by options such as {@code --delete-from}, or by statements with the
+     * placeholder {@code {chunk}}. The name must not change between releases, or a stopped job could not resume.
      *
-     * @param schema where PostgreSQL looks for the table first; empty for other databases
+     * @param schema PostgreSQL's {@code current_schema()}; empty for other databases
      */
     String name(String schema) {
         return name.isEmpty()
@@ -83,9 +84,9 @@ public record Change(
     }
 
     /**
-     * The name of the checkpoint for one job of a script.
+     * Returns the name under which one job of a script saves its checkpoint.
      *
-     * @param identity as in {@link dev.freno.client.change.script.Script.Job}
+     * @param identity the text that distinguishes the job, from {@link dev.freno.client.change.script.Script.Job}
      */
     String name(String schema, String identity) {
         if (identity.isEmpty()) {
@@ -105,16 +106,16 @@ public record Change(
     }
 
     /**
-     * Decides when the job may write.
+     * The throttling options of {@code freno change}, which decide when the job may write.
      *
-     * @param service the URL of a freno service; null for a node in this process, which watches the replicas
-     * @param store of the service
-     * @param app the name with which the service is asked
-     * @param maxLag how many seconds a replica may be behind
-     * @param replicas those to log in to; empty to look for them
-     * @param ignoresReplicas whether none is watched
-     * @param ignored what must not hold the job, such as {@code slot.cdc}
-     * @param maxBusy how many sessions of the primary may work at a time; null for any number
+     * @param service the URL of a freno service; null to watch the replicas from this process
+     * @param store the store that the job's checks name at that service
+     * @param app the app name in the job's checks
+     * @param maxLag the highest replication lag at which the job may write
+     * @param replicas the replicas that {@code --replica} names; empty to discover them
+     * @param ignoresReplicas whether {@code --ignore-replicas} turns off the watching of replicas
+     * @param ignored the replicas and replication slots for which the job does not wait, such as {@code slot.cdc}
+     * @param maxBusy the highest number of active sessions on the primary at which the job may write; null for no limit
      */
     public record Guard(
             @Nullable String service,
@@ -128,12 +129,12 @@ public record Change(
             implements WatchOptions {}
 
     /**
-     * The time limits of a run.
+     * The time limits and the speed of a {@code freno change} run.
      *
      * @param chunk how long a chunk should take
      * @param lock how long a statement waits for a lock
-     * @param limit how long the job may run; null for as long as it takes
-     * @param isGentle whether it rests after each chunk for as long as a chunk takes
+     * @param limit how long the job may run; null for no limit
+     * @param isGentle whether the job pauses after each chunk for as long as the chunk took, at most the chunk time
      * @param isChildrenFirst whether a delete removes the child rows in chunks of their own
      */
     public record Pace(
@@ -141,7 +142,7 @@ public record Change(
         private static final int LONGEST_CHUNKS = 4;
         private static final Duration LEAST = Duration.ofSeconds(1);
 
-        /** How long a statement of a chunk may take, without its waits for locks. */
+        /** Returns the timeout for a chunk's statement, without lock waits: four times the chunk time, at least 1 s. */
         Duration statement() {
             Duration several = chunk.multipliedBy(LONGEST_CHUNKS);
             return several.compareTo(LEAST) < 0 ? LEAST : several;

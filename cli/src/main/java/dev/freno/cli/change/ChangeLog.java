@@ -12,8 +12,9 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /**
- * Prints the lines of a run. Outside of a terminal, each line begins with the date and time. With {@code --quiet}, the
- * lines are held back, and printed only if the run fails: cron then sends a mail that says how far the job came.
+ * Prints the output of {@code freno change}. In a pipe or file, each line begins with the date and time. With {@code
+ * --quiet}, the last lines are buffered, and printed only if the run fails or is interrupted: cron then sends a mail
+ * that shows how far the job came.
  *
  * <p>Thread-safe.
  */
@@ -33,12 +34,12 @@ final class ChangeLog {
         this.clock = clock;
     }
 
-    /** Whether there is a status line that is redrawn. */
+    /** Whether the output is a terminal with a progress line that is redrawn in place. False with {@code --quiet}. */
     boolean isLive() {
         return terminal.isLive() && !isQuiet;
     }
 
-    /** Prints a permanent line, unlike the status line, which is redrawn. */
+    /** Prints a line that stays on the screen or in the log. With {@code --quiet}, the line is only buffered. */
     synchronized void say(String text) {
         String line = isLive() ? text : timestamp() + "  " + text;
         if (!isQuiet) {
@@ -55,12 +56,12 @@ final class ChangeLog {
         return TIMESTAMP.format(Instant.ofEpochMilli(clock.getAsLong()).atZone(ZoneId.systemDefault()));
     }
 
-    /** Replaces the status line. A long one takes several rows of the window. */
+    /** Replaces the progress line in the terminal, wrapped to the width of the window. */
     synchronized void redraw(String status) {
         terminal.redraw(wrap(status, terminal.size().columns() - 1));
     }
 
-    /** Breaks a text at spaces, and within a word only if the word is wider than a row. */
+    /** Wraps a text to the terminal's width at spaces. Only a word that is wider than the terminal is split. */
     private static List<String> wrap(String text, int columns) {
         int width = Math.max(1, columns);
         List<String> rows = new ArrayList<>();
@@ -77,7 +78,7 @@ final class ChangeLog {
         return rows;
     }
 
-    /** Prints the lines that {@code --quiet} has held back. */
+    /** Prints the lines that were buffered because of {@code --quiet}. */
     synchronized void printHeldBack() {
         heldBack.forEach(terminal::say);
         heldBack.clear();

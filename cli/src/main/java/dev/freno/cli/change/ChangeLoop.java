@@ -8,7 +8,7 @@ import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** Runs the steps of one job, and asks the throttler for permission between them. For one thread. */
+/** Runs one job chunk by chunk, and waits for the throttler's permission between chunks. Not thread-safe. */
 final class ChangeLoop {
     private final Change change;
     private final ChangeJob job;
@@ -35,9 +35,9 @@ final class ChangeLoop {
     }
 
     /**
-     * Returns when the job has reached its end.
+     * Runs the job's chunks until the last one is committed.
      *
-     * @return how many rows the job had to keep
+     * @return the number of rows that matched at the start, but that the job had to leave unchanged
      * @throws InterruptedException if the run was stopped
      */
     long run() throws SQLException, InterruptedException {

@@ -7,14 +7,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of a run, for {@code --json}.
+ * The outcome of {@code freno change}, as {@code --json} prints it.
  *
- * @param stoppedBy null if the run is finished
- * @param error the message that the command prints; null unless it exits with 1
- * @param thisRun in a dry run, the rows that were changed and rolled back
- * @param allRuns includes the runs that this one has resumed
- * @param held how long checks were refused
- * @param slowed how long the job paused to keep the lag below its limit
+ * @param stoppedBy why the run ended early; null if the run is finished
+ * @param error the message that the command prints; null unless the exit code is 1
+ * @param thisRun the rows that this run changed; in a dry run, the rows that were changed and rolled back
+ * @param allRuns the changed rows, including those of the earlier runs that this run has resumed
+ * @param held how long the job waited because its checks were refused
+ * @param slowed how long the job paused to keep the replication lag below its limit
  */
 record ChangeResult(
         StopSwitch.@Nullable Cause stoppedBy,

@@ -22,7 +22,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One run of {@code freno change}, from the login to the last line. For one thread, except for {@link #stop}. */
+/**
+ * One run of {@code freno change}: logs in, watches the replicas, runs the jobs and prints the summary. Not
+ * thread-safe, but any thread may call {@link #stop}.
+ */
 public final class ChangeRun {
     private final Change change;
     private final long typedNanos;
@@ -39,10 +42,10 @@ public final class ChangeRun {
     private @Nullable RowTotals tried;
 
     /**
-     * Where and what a run prints.
+     * The output settings of a {@code freno change} run.
      *
-     * @param isQuiet whether lines are only printed if the run fails
-     * @param command makes a command line for the same database from the arguments that name other work
+     * @param isQuiet whether lines are only printed if the run fails or is interrupted
+     * @param command builds a command line to suggest to the user, for the same database and the given statements
      */
     public record Output(Terminal terminal, boolean isQuiet, Function<List<String>, String> command) {
         /** Returns an output that prints every line to the terminal, as without {@code --quiet}. */
@@ -67,13 +70,13 @@ public final class ChangeRun {
         this.view = new ChangeView(log, change.verb(), System::currentTimeMillis);
     }
 
-    /** Ends the run because of a signal, and returns at once; any thread. */
+    /** Asks the run to stop because of Ctrl-C or SIGTERM, and returns without waiting. Thread-safe. */
     public void stop() {
         stop.request(StopSwitch.Cause.SIGNAL);
     }
 
     /**
-     * Checks the account before {@link #run}, and asks for its password if the server needs one and none was found.
+     * Logs in to the database before {@link #run}, and prompts for the password if one is needed and none was found.
      *
      * @throws IOException with a message for the user
      */
@@ -86,7 +89,7 @@ public final class ChangeRun {
     }
 
     /**
-     * Runs or tries all jobs.
+     * Runs all jobs of the command. In a dry run, changes one chunk of each job and rolls it back.
      *
      * @return false if the deadline or {@link #stop} has ended the run early
      * @throws IOException with a message for the user
@@ -113,7 +116,7 @@ public final class ChangeRun {
         return failure;
     }
 
-    /** The outcome of {@link #logIn} and {@link #run} as one line of JSON, also if they have thrown. */
+    /** Returns the run's outcome as one line of JSON. Also works after {@link #logIn} or {@link #run} has thrown. */
     public String json() {
         return view.result(stoppedBy(), error, tried, keptRows).json();
     }
@@ -146,7 +149,7 @@ public final class ChangeRun {
         runAsking(service(guard.service()), guard.store(), () -> null);
     }
 
-    /** A client with the token from the environment. A login can also be part of the URL. */
+    /** Creates a client for the service of {@code --freno}, which logs in with {@code FRENO_TOKEN} if that is set. */
     private static Freno service(String url) {
         String token = System.getenv().getOrDefault("FRENO_TOKEN", "").strip();
         return token.isEmpty() ? Freno.at(url) : Freno.at(url).withToken(token);
@@ -203,7 +206,10 @@ public final class ChangeRun {
                 view::say);
     }
 
-    /** The schema is part of a job's name on PostgreSQL, where the same statement can mean the tables of another. */
+    /**
+     * Returns PostgreSQL's {@code current_schema()}, or empty on MySQL. The schema is part of a checkpoint's name,
+     * because the same statement changes other tables under another search path.
+     */
     private String currentSchema() throws SQLException {
         if (!isPostgres()) {
             return "";
@@ -214,8 +220,9 @@ public final class ChangeRun {
     }
 
     /**
-     * Runs the jobs one after the other, until one does not finish. Their checkpoints are marked as reported only after
-     * the last line, so that a run that is stopped or killed before then does not repeat the finished jobs.
+     * Runs the jobs one after the other, and stops at the first job that does not finish. The checkpoints are marked as
+     * reported only after the final summary, so that a run that is stopped or killed before then does not repeat the
+     * finished jobs when it is started again.
      */
     private void runJobs(RunContext run) throws SQLException, IOException {
         List<ChangeJob> jobs = new ArrayList<>();
@@ -243,7 +250,7 @@ public final class ChangeRun {
                 view.endStopped(advice(loops, "The"));
                 return;
             }
-            // The engine's own exceptions say what to do, which is not always to repeat the command.
+            // Advise repeating the command only after an SQL error. The other exceptions carry their own advice.
             boolean isFixable = failed instanceof SQLException && view.hasChangedRows();
             if (view.hasChangedRows() || !(failed instanceof IllegalArgumentException)) {
                 view.endStopped(isFixable ? advice(loops, "When that is fixed, the") : "");
@@ -260,8 +267,11 @@ public final class ChangeRun {
     }
 
     /**
-     * A purge that has kept rows starts anew the next night. Other work stays finished, because a scheduler that retries
-     * after exit status 1 would otherwise update or insert all other rows a second time.
+     * Prints the summary of a job that had to leave matching rows unchanged, and returns the error to throw.
+     *
+     * <p>The checkpoints of deletes and moves are marked as reported, so that a nightly purge starts a new job next
+     * time. Other jobs stay finished, because a scheduler that retries after exit status 1 would otherwise update or
+     * insert all other rows a second time.
      */
     private IOException endWithKeptRows(String table, JobList list, List<ChangeJob> jobs) throws SQLException {
         String statement = list.withSettings(jobs.getLast().keptRowsStatement());
@@ -294,8 +304,8 @@ public final class ChangeRun {
     }
 
     /**
-     * Tells the user whether repeating the command resumes or starts over. For a script, the riskiest case among its
-     * jobs applies.
+     * Returns a sentence on whether repeating the command resumes or starts over. For a script, the riskiest case among
+     * its jobs applies.
      */
     private static String advice(List<ChangeLoop> loops, String opening) {
         List<AfterStop> answers = loops.stream().map(ChangeLoop::afterStop).toList();
@@ -334,7 +344,7 @@ public final class ChangeRun {
         }
     }
 
-    /** Prints the first refused check of a dry run, which has no status line to show why it waits. */
+    /** Prints the reason for the first refused check of a dry run, because a dry run has no progress line for that. */
     private final class FirstRefusal implements ThrottleListener {
         private boolean isPrinted;
 

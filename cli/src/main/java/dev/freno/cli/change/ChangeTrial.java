@@ -7,7 +7,7 @@ import dev.freno.client.change.sql.SqlFailure;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** The dry run of one job: changes some rows, rolls them back, and prints what a real run would do. For one thread. */
+/** The dry run of one job: changes one chunk, rolls it back, and prints what a real run would do. Not thread-safe. */
 final class ChangeTrial {
     private final Change change;
     private final ChangeJob job;
@@ -22,7 +22,7 @@ final class ChangeTrial {
     }
 
     /**
-     * Returns the rows that were changed and rolled back.
+     * Performs the dry run, and returns the number of rows that were changed and rolled back in each table.
      *
      * @throws InterruptedException if the run was stopped
      */
@@ -38,9 +38,7 @@ final class ChangeTrial {
         return tried;
     }
 
-    /**
-     * Runs the trial chunk with a real run's retries, which give slow statements more time and wait for locked rows.
-     */
+    /** Runs the dry run's chunk, and retries it like a real chunk after a statement timeout or a lock timeout. */
     private ChangeJob.Trial tryUntilItWorks() throws SQLException, InterruptedException {
         RetryPolicy retries = new RetryPolicy();
         while (true) {

@@ -15,11 +15,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports on a run, which consists of one job for each statement of a script: how far the current job is, why it is
- * held, and at the end the rows of each table. The status is a line that is redrawn in a terminal, and a log line every
- * 30 seconds elsewhere.
+ * Prints the progress of {@code freno change}: how far the current job is, why the job waits, and at the end the
+ * changed rows of each table. A terminal gets a progress line that is redrawn, and a pipe or file gets a log line every
+ * 30 seconds.
  *
- * <p>Thread-safe: the job, its checks, its count and a timer call it.
+ * <p>Thread-safe: the threads of the job, of its checks, of the row count and of a timer all call this class.
  */
 final class ChangeView implements ThrottleListener {
     private static final long LOG_INTERVAL_MILLIS = 30_000;
@@ -42,7 +42,7 @@ final class ChangeView implements ThrottleListener {
     private final List<JobProgress> jobs = new ArrayList<>();
     private final Set<String> printedNotes = new HashSet<>();
 
-    /** The verb for changed rows in messages, such as "deleted", until the engine has reported counts for a table. */
+    /** The verb for changed rows in messages, such as "deleted". It is used while no table has a row count yet. */
     private String verb;
 
     private String table = "";
@@ -56,7 +56,7 @@ final class ChangeView implements ThrottleListener {
     private Duration held = Duration.ZERO;
     private Duration slowed = Duration.ZERO;
 
-    /** The working time at the end of the previous {@link #rest}. */
+    /** The run's working time, without throttling, at the end of the previous pause for {@code --gentle}. */
     private Duration workedAtLastRest = Duration.ZERO;
 
     /** Starts timing the run, with a clock that returns epoch milliseconds. */
@@ -68,7 +68,7 @@ final class ChangeView implements ThrottleListener {
         this.loggedMillis = runBeganMillis;
     }
 
-    /** Prints a permanent line, unlike the status line, which is redrawn. */
+    /** Prints a line that stays on the screen or in the log, unlike the progress line, which is redrawn. */
     void say(String line) {
         log.say(line);
     }
@@ -81,8 +81,8 @@ final class ChangeView implements ThrottleListener {
     }
 
     /**
-     * Reports that the next job starts or resumes from its checkpoint. If {@code jobTable} is empty, the engine's table
-     * is used.
+     * Starts tracking the next job, and prints a line if the job resumes from a checkpoint. If {@code jobTable} is
+     * empty, messages name the last table that the job changes.
      */
     synchronized void begins(String jobTable, String jobVerb, Step.Ready ready) {
         JobProgress job = new JobProgress(ready);
@@ -100,16 +100,17 @@ final class ChangeView implements ThrottleListener {
         }
     }
 
-    /** How many rows the current job has changed in this run. */
+    /** Returns how many rows the current job has changed in this run, without those of earlier runs. */
     synchronized long changed() {
         return jobs.getLast().changedInThisRun();
     }
 
     /**
-     * Reports the result of a count.
+     * Records how many rows still match the job's condition. Prints the first count, and warns if new rows match faster
+     * than the job changes them.
      *
      * @param changedBeforeCount the value of {@link #changed} when the count's snapshot was taken
-     * @param remark follows the first count in its line
+     * @param remark a text to append to the line with the first count
      */
     synchronized void counted(long remaining, long changedBeforeCount, String remark) {
         JobProgress job = jobs.getLast();
@@ -141,7 +142,7 @@ final class ChangeView implements ThrottleListener {
         tick();
     }
 
-    /** PostgreSQL writes a new version of each updated row, which surprises people whose disk is half full. */
+    /** Warns that an UPDATE can double a table's size on PostgreSQL, which keeps the old row versions until VACUUM. */
     void noteTableGrowth(List<TableCount> tables) {
         for (TableCount count : tables) {
             if (count.action() == TableCount.Action.UPDATED) {
@@ -174,7 +175,7 @@ final class ChangeView implements ThrottleListener {
         refusal = null;
     }
 
-    /** Whether no chunk was completed since the previous call. */
+    /** Whether the job has committed no chunk since this method was last called. */
     synchronized boolean isStalled() {
         long chunks = jobs.stream().mapToLong(JobProgress::chunks).sum();
         boolean isSame = chunks == chunksAtLastPoll;
@@ -182,7 +183,7 @@ final class ChangeView implements ThrottleListener {
         return isSame;
     }
 
-    /** The refusal that has held the job for at least this long; null if there is none. */
+    /** Returns the latest refused check if the job has been waiting for at least this long; otherwise null. */
     synchronized @Nullable Answer refusalFor(Duration atLeast) {
         return clock.getAsLong() - refusedMillis >= atLeast.toMillis() ? refusal : null;
     }
@@ -195,7 +196,10 @@ final class ChangeView implements ThrottleListener {
         return Duration.ofMillis(clock.getAsLong() - runBeganMillis);
     }
 
-    /** How long {@code --gentle} rests after a chunk: as long as the chunk took, up to a limit. Call it once for each. */
+    /**
+     * Returns how long {@code --gentle} pauses after a chunk: as long as the chunk took, up to the limit. Call it
+     * exactly once after each chunk.
+     */
     synchronized Duration rest(Duration limit) {
         Duration worked = elapsed().minus(held).minus(slowed);
         Duration chunk = worked.minus(workedAtLastRest);
@@ -204,7 +208,7 @@ final class ChangeView implements ThrottleListener {
         return rest;
     }
 
-    /** Shows the status if that is due. Call it several times a second. */
+    /** Redraws the progress line in a terminal, or else logs it every 30 seconds. Call it several times a second. */
     synchronized void tick() {
         if (isOver || jobs.isEmpty()) {
             return;
@@ -258,7 +262,7 @@ final class ChangeView implements ThrottleListener {
                         List.of("deleted", "moved").contains(job.allRuns().verb("")));
     }
 
-    /** Prints the last line of a run whose jobs are all finished. */
+    /** Prints the final summary of a run whose jobs are all finished. */
     synchronized void endFinished() {
         isOver = true;
         RowTotals earlier = total(JobProgress::earlierRuns);
@@ -274,9 +278,9 @@ final class ChangeView implements ThrottleListener {
     }
 
     /**
-     * Prints the last line of a run that was stopped or has failed.
+     * Prints the final summary of a run that was stopped or has failed.
      *
-     * @param advice a sentence on what the same command would do; empty if an error follows that says what to do
+     * @param advice a sentence on what repeating the command would do; empty if the error message has its own advice
      */
     synchronized void endStopped(String advice) {
         isOver = true;
@@ -308,7 +312,7 @@ final class ChangeView implements ThrottleListener {
         return text.isEmpty() ? "" : text + ".";
     }
 
-    /** For example 0.4 s, 12 s or 3 h 05 min. */
+    /** Formats a duration for the user, such as "0.4 s", "12 s" or "3 h 05 min". */
     static String time(Duration time) {
         return time.toSeconds() < TENTHS_BELOW_SECONDS
                 ? Words.amount(time.toMillis() / 1e3, "s")
@@ -316,7 +320,7 @@ final class ChangeView implements ThrottleListener {
     }
 
     /**
-     * The outcome up to now.
+     * Returns the run's row counts and waiting times up to now, for {@code --json}.
      *
      * @param tried the rows that a dry run has changed and rolled back; null in a real run
      */

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates when a job will be done, from its speed during the second half of its working time so far. That leaves out
- * the small chunks at the start. Holds are rare and uneven, so their share is taken from the whole time.
+ * the small chunks at the start. Waits for replicas are rare and uneven, so their share is taken from the whole run.
  *
- * <p>For one thread.
+ * <p>Not thread-safe.
  */
 final class Forecast {
     /** How long a job must run before its end is estimated. An earlier estimate would fluctuate too much. */
@@ -22,10 +22,15 @@ final class Forecast {
     private final Deque<Sample> samples = new ArrayDeque<>();
     private Duration gap = Duration.ZERO;
 
-    /** The progress at one moment; {@code worked} is the elapsed time without holds. */
+    /**
+     * The number of rows done at one moment of a job. {@code worked} is the elapsed time without waits for replicas.
+     */
     private record Sample(Duration at, Duration worked, long done) {}
 
-    /** Records the rows done after the time {@code at}, of which the job spent {@code held} waiting. */
+    /**
+     * Records that the job has done this many rows in the time {@code at}, which includes the waiting time {@code
+     * held}.
+     */
     void add(Duration at, Duration held, long done) {
         if (!samples.isEmpty() && at.minus(samples.getLast().at()).compareTo(gap) < 0) {
             return;
@@ -48,7 +53,7 @@ final class Forecast {
         }
     }
 
-    /** Rows per second, holds included. */
+    /** Returns the job's speed in rows per second, allowing for the time that the job waits for replicas. */
     double speed() {
         if (samples.isEmpty()) {
             return 0;
@@ -65,7 +70,9 @@ final class Forecast {
         return seconds <= 0 ? 0 : (last.done() - middle.done()) / seconds * worked;
     }
 
-    /** The time until {@code total} rows are done; null while it is too early to estimate. */
+    /**
+     * Estimates the remaining time until {@code total} rows are done. Returns null while it is too early to estimate.
+     */
     @Nullable Duration rest(long total) {
         double speed = speed();
         if (speed <= 0

@@ -7,7 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Explains why a job is held, in terms of the database instead of freno's metrics. */
+/** Explains to the user why a job waits, in database terms such as "db2 is 3.1 s behind". */
 final class HeldBecause {
     private static final String COMMIT =
             "SELECT current_setting('synchronous_standby_names') FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
@@ -15,7 +15,7 @@ final class HeldBecause {
 
     private HeldBecause() {}
 
-    /** A sentence if a commit of this account waits for a synchronous standby of PostgreSQL; empty otherwise. */
+    /** Returns a message if a commit of this account waits for a synchronous PostgreSQL standby; otherwise empty. */
     static String commit(Connection other) throws SQLException {
         String standbys = Sql.text(other, COMMIT);
         return standbys.isEmpty()
@@ -23,7 +23,7 @@ final class HeldBecause {
                 : "the commit waits for a synchronous standby: synchronous_standby_names is '" + standbys + "'";
     }
 
-    /** How to run without a replica that holds the job by its lag; empty for any other refusal. */
+    /** Returns the advice to use {@code --ignore} if a replica's lag caused the refused check; otherwise empty. */
     static String ignoreAdvice(Answer refusal) {
         boolean isLag = refusal.reason().equals("THRESHOLD_EXCEEDED")
                 && !List.of("load", "busy", "slots", "archiver").contains(refusal.metric());

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The jobs of one command: one for each statement or move of a script, or one for the options. For one thread. */
+/**
+ * Iterates over the jobs of one {@code freno change} command. In a script, each statement is a job, and so is a move
+ * (an INSERT with its DELETE). Options such as {@code --delete-from} define a single job. Not thread-safe.
+ */
 final class JobList {
     private final Change change;
     private final RunContext run;
@@ -22,8 +25,8 @@ final class JobList {
     /**
      * A job that is ready to start.
      *
-     * @param sessions with the settings of the script
-     * @param name of its checkpoint; null in a dry run
+     * @param sessions opens connections on which the script's {@code SET} statements are applied
+     * @param name the name of the job's checkpoint; null in a dry run
      */
     record Job(Change work, Sessions sessions, @Nullable String name) {}
 
@@ -35,10 +38,10 @@ final class JobList {
     }
 
     /**
-     * Checks all statements, and prints the warnings about them. Changes no row.
+     * Validates all statements of the script, and prints the warnings about them. Changes no row.
      *
-     * @param command makes the user's command line with other statements
-     * @throws IllegalArgumentException with the cause, and with a command that freno accepts if there is one
+     * @param command builds the user's command line with other statements, to suggest it in an error
+     * @throws IllegalArgumentException with the reason, and with a command that freno would accept if there is one
      */
     static JobList check(Change change, RunContext run, Function<List<String>, String> command)
             throws SQLException, InterruptedException {
@@ -72,9 +75,9 @@ final class JobList {
     }
 
     /**
-     * Executes the settings before the next job, and applies {@code --at-most}.
+     * Prepares the next job: executes the script's {@code SET} statements before it, and enforces {@code --at-most}.
      *
-     * @param schema as for {@link Change#name(String)}; null in a dry run
+     * @param schema PostgreSQL's current schema, for the checkpoint's name; empty on MySQL; null in a dry run
      */
     Job next(@Nullable String schema) throws SQLException, InterruptedException {
         Script.Job job = script.jobs().get(begun);

@@ -5,9 +5,9 @@ import dev.freno.client.change.Step;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** How far one job of a run has come, and when it will end. Guarded by the lock of its {@link ChangeView}. */
+/** The progress and the estimated end of one job. Not thread-safe: {@link ChangeView} synchronizes all access. */
 final class JobProgress {
-    /** The largest share that is shown before the last chunk, which can come later than the counts suggest. */
+    /** Progress is shown as at most 99 % before the last chunk, because more rows may match than were counted. */
     private static final double MOST_SHARE = 0.99;
 
     private final Step.Ready start;
@@ -15,10 +15,10 @@ final class JobProgress {
     private final Forecast byRowsChanged = new Forecast();
     private Step.@Nullable Done latest;
 
-    /** The number in the line "N rows match"; negative until that line is printed. */
+    /** The number of matching rows that was printed to the user after the first count; negative before that. */
     private long announcedRows = -1;
 
-    /** The result of the latest count, and how many rows this run had changed when that count began. */
+    /** The number of rows that still matched the job's condition in the latest count. */
     private long remainingAtCount;
 
     private long changedAtCount;
@@ -27,14 +27,14 @@ final class JobProgress {
         this.start = start;
     }
 
-    /** Records a chunk, with the time since the job began and the part of that time for which it was held. */
+    /** Records a committed chunk, with the job's elapsed time and the part of that time that was spent waiting. */
     void add(Step.Done chunk, Duration elapsed, Duration held) {
         latest = chunk;
         byRowsRead.add(elapsed, held, chunk.seen() - start.seen());
         byRowsChanged.add(elapsed, held, changedInThisRun());
     }
 
-    /** Records a count, and returns how many rows began to match since the previous count. */
+    /** Records a count of the matching rows, and returns how many rows began to match since the previous count. */
     long recordCount(long remaining, long changedBeforeCount) {
         long arrived = hasCount() ? remaining - remainingAtCount + changedBeforeCount - changedAtCount : 0;
         announcedRows = hasCount() ? announcedRows : changedBeforeCount + remaining;
@@ -51,14 +51,14 @@ final class JobProgress {
         return changedAtCount;
     }
 
-    /** How many more rows this run has changed than it announced. */
+    /** Returns how many more rows this run has changed than its first count found; 0 if it has changed fewer. */
     long excessRows() {
         return hasCount() ? Math.max(0, changedInThisRun() - announcedRows) : 0;
     }
 
     /**
-     * Returns how many rows the job's first statement has changed in this run. The row count refers to that statement
-     * too.
+     * Returns how many rows the job's first statement has changed in this run. Only the first statement is used,
+     * because the count of matching rows is made for that statement too.
      */
     long changedInThisRun() {
         return latest == null ? 0 : latest.changed() - start.changed();
@@ -110,7 +110,7 @@ final class JobProgress {
         return Math.round(byRowsChanged.speed());
     }
 
-    /** For example "done at 14:32"; empty while that is too early to say. */
+    /** Returns the job's estimated end, such as "done at 14:32"; empty while it is too early to estimate. */
     String forecast(long nowMillis) {
         // After the last matching row, the job still has to read the rest of the table.
         boolean hasMatchesAhead = changedInThisRun() < MOST_SHARE * expectedRows();

@@ -14,37 +14,47 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the connections of a run, and gives each transaction limits that protect the application: a lock timeout, a
- * statement timeout, and a timeout for idle transactions.
+ * Opens the database connections of a run, and gives each transaction limits that protect the application: a lock
+ * timeout, a statement timeout, and a timeout for idle transactions.
  *
- * <p>After the server has ended a slow chunk, the next chunk gets twice the time, since it may have to read past
- * millions of deleted rows. The limit shrinks again when chunks succeed.
+ * <p>After a chunk has hit the statement timeout, the next chunk gets twice the time, since it may have to read past
+ * millions of deleted rows. The timeout shrinks again when chunks succeed.
  *
- * <p>For the job's thread. Other threads may use it for counts.
+ * <p>Only the job's thread may use this class, except that other threads may use it to count rows.
  */
 final class JobSessions implements Sessions, AutoCloseable {
     private static final int MOST_DOUBLINGS = 7;
 
-    /** After this many successful chunks, the statement timeout is halved. */
+    /** A statement timeout that was raised for slow chunks is halved again after this many successful chunks. */
     private static final int CHUNKS_PER_HALVING = 100;
 
     private static final Duration SEARCH_TIMEOUT = Duration.ofHours(1);
 
-    /** A count only improves the forecast, and its snapshot delays vacuum and purge. */
+    /**
+     * The timeout for counting the matching rows. It is short, because the count only improves the progress display,
+     * and its snapshot delays VACUUM and InnoDB's purge.
+     */
     private static final Duration COUNT_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Added to the statement timeout for the socket, because a commit can wait for a synchronous replica. */
+    /**
+     * The socket timeout exceeds the statement timeout by this time, because a commit can wait for a synchronous
+     * replica.
+     */
     private static final Duration NETWORK_TIMEOUT = Duration.ofMinutes(2);
 
-    /** Releases the locks of a job that was suspended in a chunk, or whose machine is gone. */
+    /** The server ends a transaction that is idle for this long, so that a suspended or lost job releases its locks. */
     private static final Duration IDLE_TRANSACTION_TIMEOUT = Duration.ofSeconds(10);
 
-    /** MySQL only has a timeout for idle sessions. A job that is held for longer connects again. */
+    /**
+     * The {@code wait_timeout} on MySQL, which has no timeout for idle transactions. A job that waits longer for its
+     * replicas reconnects.
+     */
     private static final Duration MYSQL_IDLE_SESSION_TIMEOUT = Duration.ofMinutes(2);
 
     /**
-     * Makes PostgreSQL 14 and later end a statement within a second of {@code kill -9}. Older versions lack the setting,
-     * and servers on Windows refuse it, so it is only set on platforms that are known to have it.
+     * Sets {@code client_connection_check_interval}, so that PostgreSQL 14 and later end a statement within a second
+     * after freno is killed. Older versions lack the setting, and servers on Windows reject it, so it is only set on
+     * Linux.
      */
     private static final String CHECK_CLIENT_CONNECTION =
             "CASE WHEN current_setting('client_connection_check_interval', true) = '0' AND version() LIKE '%linux%'"
@@ -55,7 +65,7 @@ final class JobSessions implements Sessions, AutoCloseable {
     private final StatementCanceller canceller;
     private @Nullable StatementLimit statementLimit;
 
-    /** The limits that were last set on the job's own session. On MySQL and MariaDB they outlive the transaction. */
+    /** The timeouts that were last set on the job's connection. MySQL and MariaDB keep them across transactions. */
     private @Nullable SessionLimits sessionLimits;
 
     private int doublings;
@@ -105,8 +115,9 @@ final class JobSessions implements Sessions, AutoCloseable {
     }
 
     /**
-     * The settings end with the transaction, because a pooler gives the session to another application afterwards.
-     * {@code extra_float_digits} keeps a role's setting from rounding keys, which are read as text.
+     * Sets PostgreSQL's timeouts for the current transaction only, because a pooler gives the session to another
+     * application afterwards. Also sets {@code extra_float_digits}, so that a role's setting cannot round
+     * floating-point keys, which freno reads as text. Returns the row that identifies the backend.
      */
     private Map<String, String> limitPostgres(Connection connection, Duration statementTimeout) throws SQLException {
         return Sql.rows(
@@ -122,11 +133,11 @@ final class JobSessions implements Sessions, AutoCloseable {
     }
 
     private void limitMySql(Connection connection, Duration statementTimeout) throws SQLException {
-        // In whole seconds, and MariaDB would take 0 for "do not wait".
+        // The lock timeouts take whole seconds. Round up, because MariaDB would take 0 for "do not wait".
         long lockSeconds = Math.max(1, pace.lock().plusMillis(999).toSeconds());
         String lockTimeouts = "SET innodb_lock_wait_timeout = " + lockSeconds + ", lock_wait_timeout = " + lockSeconds;
         if (Database.isMariaDb(connection)) {
-            // Versions before 10.3 skip the executable comment.
+            // MariaDB before 10.3 lacks idle_transaction_timeout, so a versioned SQL comment sets it.
             Sql.execute(
                     connection,
                     lockTimeouts + ", max_statement_time = " + (lockSeconds + statementTimeout.toMillis() / 1e3)
@@ -147,7 +158,7 @@ final class JobSessions implements Sessions, AutoCloseable {
         }
     }
 
-    /** A sentence that says why the job may have found no rows in the table, such as row level security. */
+    /** Returns a hint for the user if PostgreSQL's row level security may have hidden the table's rows from the job. */
     Optional<String> hiddenRows(String table) {
         if (database.url().kind() != DatabaseUrl.Kind.POSTGRESQL) {
             return Optional.empty();

@@ -6,18 +6,21 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 
-/** The error message of a job that has kept rows, with the command that changes them all the same. */
+/** Builds the error message of a job that left matching rows unchanged, with a command that changes them anyway. */
 final class KeptRows {
-    /** A longer statement is hard to copy, and Linux limits one argument to 128 KiB. */
+    /**
+     * The longest statement, in characters, that is printed instead of written to a file. A longer statement is hard to
+     * copy, and Linux limits one argument to 128 KiB.
+     */
     private static final int LONGEST_PRINTED = 1_000;
 
     private KeptRows() {}
 
     /**
-     * Returns the message, and writes a long statement to a temporary file.
+     * Returns the error message about the unchanged rows. A long statement is written to a temporary file.
      *
-     * @param statement empty if the engine has none
-     * @param command makes a complete command line from the arguments that name the work
+     * @param statement the SQL that changes those rows anyway; empty if there is no such statement
+     * @param command builds the user's command line with another statement or file
      */
     static String message(long rows, String table, String statement, Function<List<String>, String> command) {
         String them = rows == 1 ? "it" : "them";

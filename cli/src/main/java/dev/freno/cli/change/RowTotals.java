@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * How many rows were deleted, updated or inserted in each table, and the words for that.
+ * The number of deleted, updated or inserted rows in each table, with methods that format them for the user.
  *
  * <p>Immutable.
  *
@@ -45,7 +45,7 @@ record RowTotals(List<TableCount> tables) {
                 && tables.getFirst().rows() == tables.getLast().rows();
     }
 
-    /** One verb for all tables: "deleted", "moved", or "changed" if they differ. */
+    /** Returns one verb for all tables, such as "deleted" or "moved", or "changed" if the tables' actions differ. */
     String verb(String withoutTables) {
         if (tables.isEmpty()) {
             return withoutTables;
@@ -61,10 +61,11 @@ record RowTotals(List<TableCount> tables) {
     }
 
     /**
-     * For example "594 rows deleted from items and 432 rows deleted from orders". A single table is not named.
+     * Describes the totals, as in "594 rows deleted from items and 432 rows deleted from orders". If there is only one
+     * table, its name is left out.
      *
-     * @param auxiliary comes before each verb, such as "would be "
-     * @param withoutTables the verb if no table is known yet
+     * @param auxiliary the words before each verb, such as "would be "
+     * @param withoutTables the verb to use while no table has a row count
      */
     String describe(String auxiliary, String withoutTables) {
         if (tables.size() <= 1) {
@@ -89,12 +90,12 @@ record RowTotals(List<TableCount> tables) {
         };
     }
 
-    /** "1 row" or "1,200 rows". */
+    /** Formats a number of rows, such as "1 row" or "1,200 rows". */
     static String rows(long count) {
         return number(count) + (count == 1 ? " row" : " rows");
     }
 
-    /** "1 row matches" or "1,200 rows match". */
+    /** Formats a number of matching rows, such as "1 row matches" or "1,200 rows match". */
     static String rowsMatch(long count) {
         return rows(count) + (count == 1 ? " matches" : " match");
     }

@@ -22,15 +22,16 @@ record RunContext(
         boolean countsRows) {
 
     /**
-     * Waits before a failed statement is tried again.
+     * Waits before a failed statement is retried.
      *
-     * @throws SQLException if another try would not help
+     * @throws SQLException if the error is permanent, so that a retry would not help
      * @throws InterruptedException if the run was stopped, which may also be why the statement failed
      */
     void pauseBeforeRetry(RetryPolicy retries, SqlFailure failure, String warning)
             throws SQLException, InterruptedException {
         if (failure.kind() == SqlFailure.Kind.FINAL) {
-            throw failure.cause(); // even after a stop: it can say that the outcome of a commit is unknown
+            // Thrown even after a stop request, because the error may report that a commit's outcome is unknown.
+            throw failure.cause();
         }
         sessions.failed(failure);
         stop.interruptibly(() -> retries.failed(failure, () -> view.say(warning)));

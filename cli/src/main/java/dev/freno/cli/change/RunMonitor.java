@@ -11,17 +11,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The timers of a run: its status line, its deadline, and the checks for new replicas and for commits that hang. */
+/**
+ * Runs the timers of {@code freno change}: redraws the progress line, enforces the time limit, and polls for new
+ * replicas and for commits that wait for a synchronous standby.
+ */
 final class RunMonitor implements AutoCloseable {
     private static final Duration REDRAW = Duration.ofMillis(200);
     private static final Duration CHECK_WHILE_HELD = Duration.ofSeconds(1);
     private static final Duration POLL_COMMIT = Duration.ofSeconds(5);
     private static final Duration POLL_REPLICAS = Duration.ofMinutes(1);
 
-    /** After a hold of this length, the replica may be one that is delayed on purpose. */
+    /**
+     * After the job has waited this long for one replica, freno suggests {@code --ignore}, in case of a delayed
+     * replica.
+     */
     private static final Duration LONG_HOLD = Duration.ofSeconds(30);
 
-    /** One thread for each of the two polls, which can wait for a server, and one so that the deadline never waits. */
+    /**
+     * The size of the timer pool: one thread each for polling replicas and polling commits, which can block on a
+     * server, and a third so that the time limit is never late.
+     */
     private static final int THREADS = 3;
 
     private final ScheduledExecutorService timers = Executors.newScheduledThreadPool(
@@ -45,7 +54,10 @@ final class RunMonitor implements AutoCloseable {
         var _ = timers.schedule(() -> stop.request(StopSwitch.Cause.DEADLINE), limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** The check of a held job is answered only seconds later, so further checks keep the displayed lag current. */
+    /**
+     * Sends an extra check every second while the job waits, to keep the displayed lag current. The job's own check is
+     * a long poll, which returns only seconds later.
+     */
     void checkWhileHeld(Runnable check, boolean canIgnoreReplicas) {
         every(CHECK_WHILE_HELD, () -> {
             if (view.isHeld()) {
@@ -59,7 +71,7 @@ final class RunMonitor implements AutoCloseable {
         });
     }
 
-    /** Stops the run when the supplier returns a message about a replica that is not watched. */
+    /** Polls for new replicas every minute, and stops the run if one has appeared that the run does not watch. */
     void stopForNewReplicas(Supplier<@Nullable String> findNewReplica) {
         every(POLL_REPLICAS, () -> {
             String message = findNewReplica.get();
@@ -70,12 +82,12 @@ final class RunMonitor implements AutoCloseable {
         });
     }
 
-    /** The message of {@link #stopForNewReplicas}; null while there is none. */
+    /** Returns the error message about the unwatched replica that stopped the run; null if there is no such replica. */
     @Nullable String newReplica() {
         return newReplica;
     }
 
-    /** On PostgreSQL, a commit that waits for a synchronous standby would look like a job that does nothing. */
+    /** Prints a message if a commit waits for a synchronous PostgreSQL standby, which would look like a hanging job. */
     void explainWaitingCommits(Database database) {
         every(POLL_COMMIT, () -> {
             if (view.isHeld() || !view.isStalled()) {

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Reads the script of {@code --file}. */
+/** Reads the SQL script of {@code freno change --file} from a file or from standard input. */
 public final class ScriptFile {
     /** The file name that stands for standard input. */
     public static final String STANDARD_INPUT = "-";
@@ -22,7 +22,7 @@ public final class ScriptFile {
     private ScriptFile() {}
 
     /**
-     * Returns the text without its byte order mark.
+     * Reads an SQL script, and returns its text without a byte order mark.
      *
      * @throws IllegalArgumentException if the file cannot be read, or is neither UTF-8 nor UTF-16 with a byte order
      *     mark

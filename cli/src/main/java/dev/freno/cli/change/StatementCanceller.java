@@ -13,16 +13,21 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Ends the statements of a run on the server. A database goes on with a query after its client has gone, so closing the
- * connection is not enough.
+ * Cancels the running statements of {@code freno change} on the database server. Closing the connection is not enough,
+ * because the server continues a query after its client has disconnected.
  *
  * <p>Thread-safe.
  */
 final class StatementCanceller {
-    /** A cancellation that arrives between two statements has no effect, so it is repeated. */
+    /**
+     * The interval at which a cancellation is repeated, because one that arrives between two statements has no effect.
+     */
     private static final Duration REPEAT = Duration.ofMillis(50);
 
-    /** If cancelling has not worked by then, the connection is closed: the account may be at its connection limit. */
+    /**
+     * If a statement cannot be cancelled within this time, its connection is closed. Cancelling needs a second
+     * connection, which fails if the account is at its connection limit.
+     */
     private static final Duration GIVE_UP = Duration.ofSeconds(10);
 
     private final Database database;
@@ -45,8 +50,9 @@ final class StatementCanceller {
     }
 
     /**
-     * Cancels statements in the background until {@link #jobIsOver}: searches and counts at once, and all others after a
-     * grace period. So a chunk of the usual duration is completed, which matters to tables that cannot roll back.
+     * Cancels the job's statements in the background until {@link #jobIsOver} is called: searches for keys and row
+     * counts at once, and all other statements after a grace period. The grace period lets a normal chunk finish, which
+     * matters for tables that cannot roll back, such as MyISAM tables.
      */
     void stopJob(Duration gracePeriod) {
         long graceEndNanos = System.nanoTime() + gracePeriod.toNanos();
@@ -67,12 +73,12 @@ final class StatementCanceller {
         });
     }
 
-    /** Ends {@link #stopJob}, so that the checkpoints of finished jobs can still be marked as reported. */
+    /** Stops cancelling statements, so that the checkpoints of finished jobs can still be updated after Ctrl-C. */
     void jobIsOver() {
         isJobOver = true;
     }
 
-    /** Cancels the counts that run beside a job, and returns when they have ended. */
+    /** Cancels the background queries that count matching rows, and returns when those queries have ended. */
     void cancelCounts() {
         try {
             cancel(session -> session.purpose() == Purpose.COUNT);
@@ -98,8 +104,8 @@ final class StatementCanceller {
                 other.setNetworkTimeout(Runnable::run, Math.toIntExact(GIVE_UP.toMillis()));
                 other.setAutoCommit(false);
                 while (!openSessions(isDue).isEmpty() && System.nanoTime() <= giveUpNanos) {
-                    // Obtain a backend from the pooler first: while cancel() runs, the job cannot release its own
-                    // backend.
+                    // Behind PgBouncer, make this connection obtain a server connection first. During cancel() the job
+                    // cannot release its own, so waiting for a free one there could hang.
                     Sql.text(other, "SELECT 1");
                     for (CancellableSession session : openSessions(isDue)) {
                         session.cancel(other);

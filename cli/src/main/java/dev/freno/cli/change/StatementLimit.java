@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kills statements that take too long on MySQL. Its {@code max_execution_time} only applies to {@code SELECT}, so a second
- * connection polls the process list.
+ * Enforces a statement timeout on MySQL, whose {@code max_execution_time} only applies to {@code SELECT}. A second
+ * connection polls the process list, and runs {@code KILL QUERY} on a statement that takes too long.
  *
  * <p>Thread-safe.
  */
@@ -46,11 +46,11 @@ final class StatementLimit implements AutoCloseable {
     private void poll() {
         try {
             while (true) {
-                TimeUnit.SECONDS.sleep(POLL_SECONDS); // first, so that a short job needs no second connection
+                TimeUnit.SECONDS.sleep(POLL_SECONDS); // sleep first, so that a short job needs no second connection
                 pollWhileConnected();
             }
         } catch (InterruptedException closed) {
-            // The job is over.
+            // The job has ended, and close() has interrupted the polling thread.
         }
     }
 
@@ -67,7 +67,7 @@ final class StatementLimit implements AutoCloseable {
                 TimeUnit.SECONDS.sleep(POLL_SECONDS);
             }
         } catch (SQLException lost) {
-            // The next poll connects again.
+            // The polling connection is lost. The next poll opens a new one.
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request to end a run early.
+ * Passes a stop request, such as Ctrl-C or the time limit, to the thread that runs the job.
  *
  * <p>The job's thread is interrupted only while it is inside {@link #interruptibly}. An interrupt at any other time could
  * close the socket in the middle of a commit, and leave the outcome of that chunk unknown. Statements that are running
@@ -22,13 +22,13 @@ final class StopSwitch {
         SIGNAL,
         /** A replica joined that this run does not watch. */
         NEW_REPLICA,
-        /** The job reached its end, but had to keep rows. */
+        /** The job reached its end, but had to leave some rows unchanged that matched at the start. */
         KEPT_ROWS,
-        /** The job was refused, or failed. */
+        /** freno rejected the job's statement, or the job failed with an error. */
         ERROR
     }
 
-    /** A wait during which no statement of the job is running. */
+    /** A blocking action that is safe to interrupt, because no SQL statement of the job runs meanwhile. */
     interface Wait {
         void run() throws SQLException, InterruptedException;
     }
@@ -36,7 +36,7 @@ final class StopSwitch {
     private final CompletableFuture<Cause> cause = new CompletableFuture<>();
     private @Nullable Thread waitingThread;
 
-    /** Requests the stop, and returns at once. Only the first cause counts. */
+    /** Asks the run to stop, and returns without waiting. If several stops are requested, the first cause is kept. */
     synchronized void request(Cause why) {
         cause.complete(why);
         if (waitingThread != null) {
@@ -49,13 +49,13 @@ final class StopSwitch {
         return cause.isDone() ? cause.join() : null;
     }
 
-    /** Runs an action that does not block when the stop is requested, or now if it already was. */
+    /** Registers an action, which must not block, to run when a stop is requested. Runs it now after such a request. */
     void whenRequested(Runnable action) {
         var _ = cause.thenRun(action);
     }
 
     /**
-     * Waits until the wait is over or the stop is requested.
+     * Runs a blocking action, such as a sleep, and interrupts the action if a stop is requested.
      *
      * @throws InterruptedException if the stop was requested before or during the wait
      */
@@ -70,7 +70,7 @@ final class StopSwitch {
             synchronized (this) {
                 waitingThread = null;
                 if (cause.isDone()) {
-                    var _ = Thread.interrupted(); // the interrupt may have arrived after the wait had ended
+                    var _ = Thread.interrupted(); // clear an interrupt that arrived after the action had ended
                 }
             }
         }

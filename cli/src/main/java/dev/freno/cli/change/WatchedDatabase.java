@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The database of a job, watched by a node in this process for as long as the job runs. */
+/** Measures the replication lag for {@code freno change}, with a freno node that runs inside the command's process. */
 final class WatchedDatabase implements AutoCloseable {
     private static final String NAME = "main";
 
@@ -37,9 +37,9 @@ final class WatchedDatabase implements AutoCloseable {
     private final String store;
 
     /**
-     * Finds the replicas, and watches them. Refuses to begin while some of them would not be watched.
+     * Finds the database's replicas, and starts watching their lag. Fails if some replica cannot be watched.
      *
-     * @param say prints a line; any thread
+     * @param say prints a line for the user; may be called on any thread
      */
     static WatchedDatabase start(Database database, Change.Guard guard, Consumer<String> say)
             throws SQLException, IOException {
@@ -90,12 +90,12 @@ final class WatchedDatabase implements AutoCloseable {
     }
 
     /**
-     * Starts the node, and waits for its first answer.
+     * Starts the in-process node, and waits for its first metric value.
      *
-     * @param warnings gets a sentence, on any thread, when the job no longer waits for a replication slot, or a server
-     *     refuses the account
-     * @throws IllegalStateException if a server refuses the node, although the job itself can log in: the job would be
-     *     held until somebody stops it
+     * @param warnings receives a sentence, on any thread, when the job no longer waits for a replication slot, or a
+     *     server refuses the account
+     * @throws IllegalStateException if a server refuses the node's login although it accepts the job's, because the job
+     *     would then wait forever
      */
     WatchedDatabase(Database database, Change.Guard guard, Replicas replicas, Consumer<String> warnings) {
         this.database = database;
@@ -149,7 +149,8 @@ final class WatchedDatabase implements AutoCloseable {
 
     private static StoreConfig defineStore(Database database, Change.Guard guard, List<InstanceKey> replicas) {
         boolean isMySql = database.url().kind() == DatabaseUrl.Kind.MYSQL;
-        // A MySQL store names its primary instead of listing it, because the primary can replicate from another one.
+        // On MySQL, the primary goes into the key Primary instead of the hosts, because a primary can itself replicate
+        // from another primary, and that lag must not count.
         List<InstanceKey> hosts = isMySql && !replicas.isEmpty()
                 ? replicas
                 : Stream.concat(Stream.of(database.url().server()), replicas.stream())
@@ -163,7 +164,8 @@ final class WatchedDatabase implements AutoCloseable {
                 store.withMetric("lag");
             }
         } else if (guard.ignoresReplicas()) {
-            store.withMetric("lag", "Watch", true); // so that the store gets no metric standbys
+            // Only record the lag; without any metric, the store would get the default metric "standbys".
+            store.withMetric("lag", "Watch", true);
         } else if (replicas.isEmpty()) {
             store.withMetric("standbys");
         }
@@ -182,7 +184,8 @@ final class WatchedDatabase implements AutoCloseable {
         if (guard.ignoresReplicas()
                 || !guard.replicas().isEmpty()
                 || database.url().kind() == DatabaseUrl.Kind.POSTGRESQL) {
-            return null; // PostgreSQL's primary reports new ones itself
+            // Replicas were chosen by flags, or PostgreSQL's primary reports the lag of new standbys itself.
+            return null;
         }
         try (Connection connection = database.connect()) {
             Replicas present = Replicas.of(database, connection, guard);
@@ -196,7 +199,7 @@ final class WatchedDatabase implements AutoCloseable {
                         + database.url().server().host() + " " + present.missing();
             }
         } catch (SQLException later) {
-            // The job notices if the server is gone.
+            // If the primary is unreachable, the job's own connection fails too, and reports the error.
         }
         return null;
     }

@@ -31,7 +31,9 @@ public final class Configurations {
     /** The end of {@code /proc/PID/cgroup} for a process of freno's systemd unit. */
     private static final String SERVICE_CGROUP = "/freno.service";
 
-    /** The launcher script may change {@code LC_ALL}, so a differing value does not mean that a restart is needed. */
+    /**
+     * This variable is left out when the service's environment is compared, because the launcher script may change it.
+     */
     private static final String LOCALE = "LC_ALL";
 
     private static final String TEXT = "'([^']*+)'|\"((?:\\\\.|[^\"\\\\])*+)\"";
@@ -61,7 +63,7 @@ public final class Configurations {
     public static @Nullable Path stateDirectory(Map<String, String> environment, String user) {
         Path state = Path.of(environment.getOrDefault("XDG_STATE_HOME", ""));
         Path home = Path.of(environment.getOrDefault("HOME", ""));
-        if (state.isAbsolute()) { // The specification has relative paths ignored.
+        if (state.isAbsolute()) { // XDG requires ignoring a relative path.
             return state.resolve("freno");
         }
         if (user.equals("root")) {
@@ -134,7 +136,7 @@ public final class Configurations {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            return List.of(); // of another user, or gone
+            return List.of(); // the process belongs to another user, or has exited
         }
     }
 

@@ -47,7 +47,8 @@ public final class Signals {
     @SuppressWarnings("restricted")
     public static void hangUp(long process) throws IOException {
         if (process < 1 || process > Integer.MAX_VALUE) {
-            throw new IOException("there is no process " + process); // to the system that would be many of them
+            // Kill() with 0 or a negative id would signal a whole process group.
+            throw new IOException("there is no process " + process);
         }
         Linker linker = Linker.nativeLinker();
         StructLayout state = Linker.Option.captureStateLayout();

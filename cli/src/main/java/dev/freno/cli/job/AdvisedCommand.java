@@ -13,17 +13,15 @@ import picocli.CommandLine.ParseResult;
  */
 final class AdvisedCommand {
     /**
-     * The options that define which rows a job changes. All others, such as the login, are copied to the suggested
-     * command.
+     * The options that define which rows a job changes. All other options, such as the login, are copied to the command
+     * that freno suggests.
      */
     private static final Set<String> JOB_OPTIONS =
             Set.of("--delete-from", "--move-to", "--update", "--set", "--where", "--table", "--file", "--name");
 
     private AdvisedCommand() {}
 
-    /**
-     * Returns the command line that the user typed, with the job's statement or table options replaced by {@code work}.
-     */
+    /** Returns the user's command line with other arguments for the rows to change, such as a corrected statement. */
     static String of(ParseResult typed, List<String> work) {
         List<String> words = new ArrayList<>();
         for (OptionSpec option : typed.matchedOptionsSet()) {
@@ -35,7 +33,7 @@ final class AdvisedCommand {
                 words.add(Boolean.TRUE.equals(option.getValue()) ? name : name + "=false");
             } else {
                 for (String value : option.originalStringValues()) {
-                    // The address of a service can contain a password, which must not end up in a log.
+                    // Remove any password from the URL of --freno, because the suggested command may end up in a log.
                     words.addAll(List.of(name, name.equals("--freno") ? value.replaceFirst("//.*@", "//") : value));
                 }
             }

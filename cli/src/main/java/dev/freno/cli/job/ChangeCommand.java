@@ -214,7 +214,8 @@ public final class ChangeCommand extends FrenoCommand {
                             quiet,
                             work -> AdvisedCommand.of(spec.commandLine().getParseResult(), work)));
             try {
-                run.logIn(); // until then, Ctrl-C ends the process as usual, even while it asks for the password
+                // Before the signal handlers, so that Ctrl-C at the password prompt ends the process as usual.
+                run.logIn();
                 AtomicBoolean isInterrupted = stopOnSignals(run);
                 return !run.run() && isInterrupted.get() ? INTERRUPTED : FINE;
             } finally {

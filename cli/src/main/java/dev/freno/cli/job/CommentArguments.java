@@ -6,11 +6,14 @@ import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Puts a space before each argument that begins with an SQL comment, which would otherwise be an unknown option. */
+/**
+ * Keeps picocli from taking an SQL statement that begins with a {@code --} comment for an option, by prepending a
+ * space.
+ */
 final class CommentArguments implements IParameterPreprocessor {
     @Override
     public boolean preprocess(Stack<String> arguments, CommandSpec command, ArgSpec unused, Map<String, Object> info) {
-        // The first argument is on top of the stack. After "--", no argument is an option anyway.
+        // picocli's stack has the first argument on top. Stop at "--", after which no argument is an option anyway.
         for (int i = arguments.size() - 1; i >= 0 && !arguments.get(i).equals("--"); i--) {
             String argument = arguments.get(i);
             ArgSpec before = i + 1 < arguments.size() ? command.optionsMap().get(arguments.get(i + 1)) : null;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldProcess implements AutoCloseable {
     /**
-     * A shell script that sends the signals that Java cannot send. When the JVM dies, the script's input closes and the
-     * script terminates the child process.
+     * A shell script that sends signals such as SIGSTOP, which Java cannot send. When the JVM dies, the script's input
+     * closes and the script terminates the child process.
      */
     private static final String GUARD = """
         trap '' HUP INT QUIT TERM

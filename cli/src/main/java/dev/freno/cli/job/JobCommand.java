@@ -33,8 +33,8 @@ abstract class JobCommand extends NodeCommand {
     private String lastReason = "";
 
     /**
-     * Whether a node has ever accepted this check as valid. After that, an error such as "no such store" is retried,
-     * because an operator may be changing the configuration.
+     * Whether a node has ever accepted the app, the store and the login of this command. From then on, an error such as
+     * "no such store" is retried, because an operator may be changing the configuration.
      */
     private boolean wasCheckAccepted;
 
@@ -48,7 +48,7 @@ abstract class JobCommand extends NodeCommand {
             NodeAnswer answer = node.ask("GET", target.toString(), wait);
             Fields fields = answer.fields();
             if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
-                node.switchToNextNode(); // this one may have no leader
+                node.switchToNextNode(); // this node may have lost its leader
             }
             boolean isWrong = exitCodeFor(answer) == MISUSED || WRONG_NAME.contains(fields.text("Reason"));
             wasCheckAccepted |= answer.isOk()

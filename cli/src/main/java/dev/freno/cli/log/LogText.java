@@ -32,7 +32,7 @@ final class LogText {
         registerConverter(RootCauseFirst::new, "rEx", "rootException");
     }
 
-    @SuppressWarnings("rawtypes") // as Logback declares the map
+    @SuppressWarnings("rawtypes") // Logback's map of converters uses the raw type
     private static void registerConverter(Supplier<DynamicConverter> converter, String... words) {
         for (String word : words) {
             PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put(word, converter);

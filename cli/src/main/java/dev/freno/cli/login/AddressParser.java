@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses URLs and libpq's {@code host=… dbname=…}. No message quotes the text, which can have a password anywhere. */
+/**
+ * Parses a database address: a URL, or libpq's {@code host=… dbname=…}. Error messages never quote the address, because
+ * it can contain a password.
+ */
 final class AddressParser {
     private static final Pattern URL =
             Pattern.compile("(jdbc:)?(?<kind>\\w+)(\\+\\w+)?://((?<user>[^:@/]*)(:(?<password>[^@/]*))?@)?"
@@ -20,7 +23,10 @@ final class AddressParser {
     private static final Pattern HOST = Pattern.compile("(?<host>\\[[^]]+]|[^:\\[]*)(:(?<port>\\d{0,5}))?");
     private static final Pattern URL_OPTION = Pattern.compile("(?<name>[^&=]+)(=(?<value>[^&]*))?");
 
-    /** A value is quoted, or ends at white space. In both forms, a backslash escapes the next character. */
+    /**
+     * Matches one {@code keyword=value} pair of libpq. The value is quoted or ends at white space, and a backslash
+     * escapes the next character.
+     */
     private static final Pattern KEYWORD = Pattern.compile(
             "\\G\\s*(?<name>\\w+)\\s*=\\s*(?:'(?<quoted>(?:\\\\.|[^'\\\\])*+)'|(?!')(?<bare>(?:\\\\.|\\S)*+))");
 
@@ -79,7 +85,7 @@ final class AddressParser {
             String name = options.group("name");
             DriverOptions.put(settings, kind, name, decode(options.group("value")), name + " in the address");
         }
-        // As with libpq, an option after the question mark overrides the part before it.
+        // As in libpq, a URL parameter such as ?port=5433 overrides the host, port, user or database before the "?".
         DatabaseUrl address = new DatabaseUrl(kind, settings, Route.TCP, Map.of())
                 .or("host", String.join(",", hosts))
                 .or("port", ports.stream().allMatch(String::isEmpty) ? "" : String.join(",", ports))
@@ -89,7 +95,9 @@ final class AddressParser {
         return kind == Kind.MYSQL ? withMySqlSocket(address) : address;
     }
 
-    /** Django writes the socket as the host, and other frameworks write {@code ?socket=}. */
+    /**
+     * Recognizes a Unix socket in a MySQL URL. Django writes the socket as the host, and others write {@code ?socket=}.
+     */
     private static DatabaseUrl withMySqlSocket(DatabaseUrl address) {
         String host = address.setting("host");
         if (host.startsWith("/")) {

@@ -46,7 +46,7 @@ final class ClientCertificate extends X509ExtendedKeyManager {
     private final PrivateKey key;
     private final List<Certificate> chain;
 
-    /** The key is encrypted, and no passphrase was given. */
+    /** Thrown if the client certificate's private key is encrypted, and no passphrase was given. */
     static final class PassphraseNeeded extends IOException {
         PassphraseNeeded(Path key) {
             super(key + " is encrypted. Give its passphrase as sslpassword (PostgreSQL) or ssl-passphrase (MySQL)");
@@ -79,7 +79,7 @@ final class ClientCertificate extends X509ExtendedKeyManager {
         }
     }
 
-    /** Uses the first private key of the store. */
+    /** Loads the client certificate from a Java or PKCS #12 key store, using the first private key in that store. */
     static ClientCertificate fromKeyStore(KeyStore store, String password, String file) throws IOException {
         try {
             for (String alias : Collections.list(store.aliases())) {
@@ -100,7 +100,7 @@ final class ClientCertificate extends X509ExtendedKeyManager {
         }
         byte[] content = Files.readAllBytes(file);
         Matcher pem = PEM_KEY.matcher(new String(content, StandardCharsets.ISO_8859_1));
-        if (!pem.find()) { // DER, such as the postgresql.pk8 of PostgreSQL's driver
+        if (!pem.find()) { // a binary DER key, such as the postgresql.pk8 of PostgreSQL's driver
             return passphrase.isEmpty() ? new PKCS8EncodedKeySpec(content) : decrypt(content, passphrase, file);
         }
         if (pem.group("body").contains("Proc-Type:")) {
@@ -137,8 +137,9 @@ final class ClientCertificate extends X509ExtendedKeyManager {
     }
 
     /**
-     * The JDK reads only PKCS #8, but MySQL generates {@code BEGIN RSA PRIVATE KEY}. PKCS #8 is a sequence of a
-     * version, the algorithm, and such a key. The algorithm is the first element of the encoded public key.
+     * Converts a private key such as MySQL's {@code BEGIN RSA PRIVATE KEY} to PKCS #8, the only format that the JDK
+     * reads. PKCS #8 is a sequence of a version, the algorithm and the original key. The algorithm is copied from the
+     * start of the encoded public key.
      */
     private static PKCS8EncodedKeySpec wrapInPkcs8(byte[] key, PublicKey publicKey) {
         byte[] encoded = publicKey.getEncoded();

@@ -22,10 +22,10 @@ import java.util.Map;
 import org.mariadb.jdbc.client.tls.MariaDbX509TrustingManager;
 
 /**
- * The login to a database: opens sessions on the primary and on its replicas, and gives a node the same logins.
- * Immutable.
+ * Opens JDBC connections to a database's primary and replicas, and supplies the same logins to the in-process node that
+ * watches the replicas. Immutable.
  *
- * @param url complete, with the account
+ * @param url the complete address, including the account
  */
 public record Database(DatabaseUrl url) implements ServerLogins {
     /** The TLS mode that encrypts if the server offers TLS: MySQL's {@code PREFERRED}, and libpq's {@code prefer}. */
@@ -33,7 +33,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
 
     public static final int MISSING_RIGHT_IN_MYSQL = 1227;
 
-    /** Shows the name of the server's group, if the server uses group replication. */
+    /** The query for the name of a MySQL server's replication group. It returns no name without group replication. */
     public static final String GROUP = "SHOW VARIABLES LIKE 'group_replication_group_name'";
 
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -41,7 +41,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     private static final int UNKNOWN_STATEMENT_IN_MYSQL = 1064;
 
     static {
-        // The driver logs each statement at DEBUG. It reads this property when its first class is loaded.
+        // MariaDB's driver logs each statement at DEBUG. The property must be set before the driver's classes load.
         System.setProperty("mariadb.logging.disable", "true");
     }
 
@@ -54,7 +54,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     }
 
     /**
-     * Opens a session on any server. A server other than the primary gets the account for replicas, if there is one.
+     * Opens a session on the primary or a replica. On a replica, the account for replicas is used if one is configured.
      */
     public Connection connect(InstanceKey server) throws SQLException {
         return open(url.forServer(server));
@@ -62,7 +62,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
 
     private static Connection open(DatabaseUrl server) throws SQLException {
         try {
-            loginAt(server); // the drivers would hide which file is unusable
+            loginAt(server); // load the TLS files first, because the drivers' errors would not name an unusable file
         } catch (IOException unusableFile) {
             throw new SQLException(unusableFile.getMessage(), unusableFile);
         }
@@ -91,7 +91,9 @@ public record Database(DatabaseUrl url) implements ServerLogins {
                 isPlain ? null : files.clientKey());
     }
 
-    /** The store with this database's logins instead of its {@code User}, {@code Password} and {@code TLS}. */
+    /**
+     * Returns a copy of the store that logs in like this command, instead of with its own user, password and TLS keys.
+     */
     public StoreConfig withLogins(StoreConfig store) {
         return new StoreConfig(
                 store.spec(),
@@ -105,8 +107,8 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     }
 
     /**
-     * The {@code TLS} section for a configuration file. A configuration has no optional TLS, so this method connects
-     * to find out whether the primary offers TLS over TCP.
+     * Returns the TLS settings to write into a generated configuration file. A configuration has no mode "TLS if
+     * offered", so this method may connect to find out whether the primary offers TLS over TCP.
      */
     public Tls tls() {
         DatabaseUrl byTcp = url.forServer(url.server()).withRoute(DatabaseUrl.Route.TCP);
@@ -120,12 +122,13 @@ public record Database(DatabaseUrl url) implements ServerLogins {
                     .close();
             return new Tls(Tls.Mode.REQUIRED, null);
         } catch (SQLException failure) {
-            // An account that only has the socket is refused after the handshake, which shows that TLS works.
+            // If an account may only log in by Unix socket, the server refuses it after the TLS handshake, so TLS
+            // works.
             return url.socket() != null && isLogin(failure) ? new Tls(Tls.Mode.REQUIRED, null) : Tls.DISABLED;
         }
     }
 
-    /** One sentence for each part of this login that a configuration file cannot express. */
+    /** Returns a note for each part of this login that a configuration file cannot express, such as a Unix socket. */
     public List<String> notConfigurable() {
         DatabaseUrl primary = url.forServer(url.server());
         List<String> gaps = new ArrayList<>();
@@ -148,10 +151,10 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     }
 
     /**
-     * Logs in to check the account, and to find the one server and route that the address means. Asks in the terminal
-     * for a password, or for the passphrase of a key, that is needed and was not found.
+     * Logs in to verify the account, and returns the database with the server and transport (socket or TCP) that
+     * worked. Prompts in the terminal for a password or a key's passphrase that is needed and was not found.
      */
-    @SuppressWarnings("SystemConsoleNull") // there is none outside of a terminal: the check only knows JDK 22 to 24
+    @SuppressWarnings("SystemConsoleNull") // in JDK 25, System.console() is null without a terminal
     public Database loggedIn() throws SQLException {
         try {
             return new Database(ServerSearch.find(url));
@@ -173,7 +176,7 @@ public record Database(DatabaseUrl url) implements ServerLogins {
         }
     }
 
-    /** Turns an error into a message for the user, with the way out if freno can tell it. Can connect for that. */
+    /** Turns an SQL error into a message for the user, with a remedy if one is known. May connect to the database. */
     public IOException explain(SQLException failure) {
         return explain(failure, List.of());
     }
@@ -186,14 +189,16 @@ public record Database(DatabaseUrl url) implements ServerLogins {
         return new IOException(LoginErrors.explain(url, failure, statements), failure);
     }
 
-    /** The statement that gives a right to the account of this session, such as {@code GRANT pg_monitor TO job}. */
+    /**
+     * Returns the statement that grants a privilege to the session's account, such as {@code GRANT pg_monitor TO job}.
+     */
     public String grant(Connection connection, Right right) throws SQLException {
         return new Grants(connection, url, List.of()).forRight(right);
     }
 
     /**
-     * Where the job works, for example: shop on db1:5433, schema sales (PostgreSQL 17.5). The default port and schema
-     * are left out.
+     * Describes the database for the user, as in "shop on db1:5433, schema sales (PostgreSQL 17.5)". The default port
+     * and schema are left out.
      */
     public String title(Connection connection) throws SQLException {
         InstanceKey server = url.server();
@@ -207,9 +212,9 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     }
 
     /**
-     * A sentence if row level security can hide rows of a table from the job; empty otherwise.
+     * Returns a hint for the user if PostgreSQL's row level security can hide rows of a table; otherwise empty.
      *
-     * @param table as the job's SQL names it; empty if the name is not known
+     * @param table the table as the job's SQL names it; empty if the name is not known
      */
     public String hiddenRows(Connection connection, String table) throws SQLException {
         if (url.kind() == Kind.MYSQL || table.isEmpty()) {
@@ -221,7 +226,8 @@ public record Database(DatabaseUrl url) implements ServerLogins {
                     ? ""
                     : "Row level security applies to '" + user + "', so it may hide rows of " + table + ".";
         } catch (SQLException failure) {
-            // Before PostgreSQL 16, to_regclass fails on a text that is no name. A hint must not fail a finished job.
+            // Before PostgreSQL 16, to_regclass fails on a malformed table name. Ignore that error, because the search
+            // for a hint must not fail a finished job.
             if (String.valueOf(failure.getSQLState()).matches("42602|42601|0A000")) {
                 return "";
             }
@@ -243,8 +249,8 @@ public record Database(DatabaseUrl url) implements ServerLogins {
     }
 
     /**
-     * Whether the account may read the replication position of a server. Without GTIDs, MySQL demands a privilege for
-     * that. True for a server that is unreachable.
+     * Whether the account may read a MySQL server's replication position, which needs a privilege if GTIDs are off.
+     * Also true if the server is unreachable.
      */
     public boolean seesPosition(InstanceKey server) {
         try (Connection connection = connect(server)) {
@@ -260,7 +266,9 @@ public record Database(DatabaseUrl url) implements ServerLogins {
         return connection.getMetaData().getDatabaseProductName().equals("MariaDB");
     }
 
-    /** The value in the first row of a {@code SHOW … LIKE}; empty if there is no row. */
+    /**
+     * Runs a {@code SHOW VARIABLES LIKE} or {@code SHOW STATUS LIKE}, and returns the value; empty if there is no row.
+     */
     public static String value(Connection connection, String show) throws SQLException {
         return Sql.rows(connection, show).stream()
                 .map(row -> row.getOrDefault("value", ""))
@@ -268,7 +276,10 @@ public record Database(DatabaseUrl url) implements ServerLogins {
                 .orElse("");
     }
 
-    /** The rows of a statement, or of its older spelling if the server does not have the new one. */
+    /**
+     * Runs a query such as {@code SHOW REPLICA STATUS}, and after a syntax error its older form, {@code SHOW SLAVE
+     * STATUS}.
+     */
     public static List<Map<String, String>> rows(Connection connection, String sql, String olderSql)
             throws SQLException {
         try {

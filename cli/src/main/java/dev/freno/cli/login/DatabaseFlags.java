@@ -22,17 +22,19 @@ public final class DatabaseFlags {
             description = "Read the login for MySQL or MariaDB from this option file instead of ~/.my.cnf.")
     private @Nullable String defaultsFile;
 
-    /** Not supported. The flag exists so that its users get advice instead of "Unknown option". */
+    /** MySQL's {@code --login-path} is not supported. The flag exists to print advice instead of "Unknown option". */
     @Option(names = "--login-path", hidden = true)
     private @Nullable String loginPath;
 
-    /** Whether the command line has one of these flags. The environment alone does not count. */
+    /**
+     * Whether the command line selects a database with a flag such as {@code --database}. Variables are not considered.
+     */
     public boolean isGiven() {
         return database != null || defaultsFile != null || loginPath != null;
     }
 
     /**
-     * The address, completed from the environment and the user's files.
+     * Returns the database's address, completed from environment variables and files such as {@code ~/.my.cnf}.
      *
      * @throws IllegalArgumentException if the flags, a variable or a file cannot be used
      */
@@ -58,7 +60,8 @@ public final class DatabaseFlags {
     }
 
     /**
-     * As {@link #logIn()}, for a command that only watches: on MySQL, the account needs no right on the database.
+     * Logs in for a command that only monitors replication, so that on MySQL the account needs no privilege on the
+     * database itself.
      *
      * @param replicas the values of {@code --replica}, which can name accounts
      */

@@ -12,12 +12,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a database is and how to log in, for example {@code postgresql://job@db1/shop}. {@link Login} adds the settings
- * that the user's text lacks. Immutable.
+ * The address of a database and the login to it, for example {@code postgresql://job@db1/shop}. {@link Login} adds the
+ * settings that the user left out. Immutable.
  *
- * @param settings those in {@link DriverOptions#OWN}, and options of the JDBC driver under the driver's names
- * @param route whether to connect by TCP, or by the setting {@code socket}
- * @param replicaLogins settings that differ on replicas, by {@code host:port} or {@link #ALL_REPLICAS}
+ * @param settings freno's own settings ({@link DriverOptions#OWN}), and options of the JDBC driver under the driver's
+ *     names
+ * @param route whether to connect by TCP, or to the Unix socket in the setting {@code socket}
+ * @param replicaLogins the settings that differ on replicas, by {@code host:port} or {@link #ALL_REPLICAS}
  */
 public record DatabaseUrl(
         Kind kind, Map<String, String> settings, Route route, Map<String, Map<String, String>> replicaLogins) {
@@ -28,13 +29,13 @@ public record DatabaseUrl(
 
     private static final String LOCALHOST = "localhost";
 
-    /** The kind of server. MariaDB counts as MySQL. */
+    /** The database product: MySQL or PostgreSQL. MariaDB counts as MySQL. */
     public enum Kind {
         MYSQL("mysql", "MySQL", "mariadb", 3306, "MYSQL_PWD or ~/.my.cnf"),
         POSTGRESQL("postgresql", "PostgreSQL", "postgresql", 5432, "PGPASSWORD or ~/.pgpass");
 
         private final String store;
-        /** The section under {@code Stores} in a configuration. */
+        /** The key under {@code Stores} in a configuration file: "MySQL" or "PostgreSQL". */
         public final String section;
 
         final String driver;
@@ -49,29 +50,35 @@ public record DatabaseUrl(
             this.passwordPlaces = passwordPlaces;
         }
 
-        /** The store type in the URL of a check. */
+        /** Returns the store type in the URL of a check: "mysql" or "postgresql". */
         public String store() {
             return store;
         }
 
-        /** The default port. */
+        /** Returns the database product's default TCP port. */
         public int port() {
             return port;
         }
 
-        /** Where freno looks for a password, for messages. */
+        /** Names the variable and the file in which freno looks for a password, such as "PGPASSWORD or ~/.pgpass". */
         public String passwordPlaces() {
             return passwordPlaces;
         }
     }
 
-    /** How to reach the server. After the first login, only {@link #TCP} and {@link #SOCKET} remain. */
+    /**
+     * Whether to connect by TCP or by Unix socket. The first login settles on either {@link #TCP} or {@link #SOCKET}.
+     */
     public enum Route {
         TCP,
         SOCKET,
-        /** A URL without a host means the socket for psql and mysql, but TCP for many applications. */
+        /**
+         * Tries the Unix socket, then TCP. A URL without a host means the socket to psql, but TCP to many applications.
+         */
         SOCKET_THEN_TCP,
-        /** For MySQL's {@code localhost:PORT}. The socket counts only if its server has that port. */
+        /**
+         * Tries TCP, then the Unix socket, for MySQL's {@code localhost:PORT}. The socket's server must have that port.
+         */
         TCP_THEN_SOCKET
     }
 
@@ -89,24 +96,30 @@ public record DatabaseUrl(
         return AddressParser.parse(text.strip());
     }
 
-    /** The address of {@code psql NAME} or {@code mysql NAME}. These never fall back from the socket to TCP. */
+    /**
+     * Returns the address that {@code psql NAME} or {@code mysql NAME} would use, without a fallback from socket to
+     * TCP.
+     */
     static DatabaseUrl named(Kind kind, String database) {
         return new DatabaseUrl(kind, Map.of(), Route.SOCKET, Map.of()).or("dbname", database);
     }
 
-    /** Adds a setting, unless this address has that setting already. */
+    /** Returns a copy of this address with a default for a setting. A value that the address already has is kept. */
     DatabaseUrl or(String setting, String value) {
         return value.isEmpty() || !setting(setting).isEmpty() ? this : with(setting, value);
     }
 
-    /** Replaces a setting. */
+    /** Returns a copy of this address in which one setting, such as {@code host}, has the given value. */
     public DatabaseUrl with(String setting, String value) {
         Map<String, String> changed = new HashMap<>(settings);
         changed.put(setting, value);
         return withSettings(changed);
     }
 
-    /** For sessions that only watch. On MySQL, they select no database, on which such an account often has no right. */
+    /**
+     * Returns this address for sessions that only monitor replication. On MySQL, such a session selects no database,
+     * because a monitoring account often has no privilege on it.
+     */
     DatabaseUrl forMonitoring() {
         return with(MONITORING, "true");
     }
@@ -115,7 +128,7 @@ public record DatabaseUrl(
         return !setting(MONITORING).isEmpty();
     }
 
-    /** The name under which the server lists the sessions. */
+    /** Returns the sessions' {@code application_name} on PostgreSQL, or their {@code program_name} on MySQL. */
     String programName() {
         return isForMonitoring() ? "freno" : "freno change";
     }
@@ -148,12 +161,12 @@ public record DatabaseUrl(
         tlsMode();
     }
 
-    /** The first server, if there are several. A server behind a Unix socket is called {@code localhost}. */
+    /** Returns the first server of this address. A server behind a Unix socket is called {@code localhost}. */
     public InstanceKey server() {
         return servers().getFirst();
     }
 
-    /** The servers of an address such as {@code db1,db2}. The job writes to the primary among them. */
+    /** Returns all servers of an address such as {@code db1,db2}. The job writes to the primary among them. */
     List<InstanceKey> servers() {
         String[] hosts = setting("host").split(",", -1);
         boolean isOnePort = !setting("port").contains(",");
@@ -180,7 +193,10 @@ public record DatabaseUrl(
         return index < elements.length ? elements[index].strip() : "";
     }
 
-    /** One address for each of the {@link #servers}, with that server's socket and its password from the file. */
+    /**
+     * Splits an address with several hosts into one address per server, each with its socket and {@code .pgpass}
+     * password.
+     */
     List<DatabaseUrl> perServer() {
         List<InstanceKey> servers = servers();
         List<DatabaseUrl> addresses = new ArrayList<>();
@@ -206,24 +222,25 @@ public record DatabaseUrl(
         return with("host", server.host()).with("port", Integer.toString(server.port()));
     }
 
-    /** Keeps the present password if the file has no line for this server: standbys have the roles of the primary. */
+    /**
+     * Returns this address with the password from {@code .pgpass}. If the file has no line for this server, the present
+     * password is kept, because a standby has the same roles and passwords as its primary.
+     */
     private DatabaseUrl withPasswordFromFile() {
         String file = setting("passfile");
         String password = file.isEmpty() ? "" : PasswordFile.find(Path.of(file), this);
         return password.isEmpty() ? this : with("password", password);
     }
 
-    /**
-     * The address of the primary, or of another server with the login for replicas. Other servers are reached by TCP.
-     */
+    /** Returns the address and login for one server. A replica gets the account for replicas, and is reached by TCP. */
     DatabaseUrl forServer(InstanceKey server) {
         if (server.equals(server())) {
             return perServer().getFirst();
         }
         Map<String, String> login = new HashMap<>(replicaLogins.getOrDefault(ALL_REPLICAS, Map.of()));
         login.putAll(replicaLogins.getOrDefault(server.toString(), Map.of()));
-        // freno only watches other servers, so their account needs no right on the database, nor for the job's
-        // init-command.
+        // freno only monitors replicas. So select no database there and skip the job's init-command, for which the
+        // replica's account may lack the privileges.
         DatabaseUrl replica = at(server)
                 .forMonitoring()
                 .with(kind == Kind.MYSQL ? "initSql" : "hostaddr", "")
@@ -241,7 +258,10 @@ public record DatabaseUrl(
                 : null;
     }
 
-    /** The least protection of a session with one server. See also {@link #isTlsOptional}. */
+    /**
+     * Returns the TLS mode for a session with one server. If {@link #isTlsOptional} is true, a server without TLS is
+     * accepted too.
+     */
     Tls.Mode tlsMode() {
         Tls.Mode mode =
                 switch (tlsSetting()) {
@@ -258,11 +278,12 @@ public record DatabaseUrl(
         if (socket() == null || mode == Tls.Mode.DISABLED) {
             return mode;
         }
-        // File permissions protect a socket. PostgreSQL has no TLS there; MySQL accounts can REQUIRE SSL even there.
+        // Verify no certificate on a Unix socket, which file permissions protect. PostgreSQL has no TLS on a socket,
+        // but a MySQL account with REQUIRE SSL may need it there.
         return kind == Kind.POSTGRESQL ? Tls.Mode.DISABLED : Tls.Mode.REQUIRED;
     }
 
-    /** Whether the session is unencrypted, instead of refused, if the server does not offer TLS. */
+    /** Whether freno falls back to an unencrypted session if the server does not offer TLS. */
     boolean isTlsOptional() {
         return tlsMode() == Tls.Mode.REQUIRED
                 && (socket() != null || tlsSetting().matches("allow|prefer"));

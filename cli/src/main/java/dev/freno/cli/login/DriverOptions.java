@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Translates the options of addresses, variables and files into settings of a {@link DatabaseUrl}. An option that freno
- * cannot honour is an error: without that option, the job could change another table than its author expects.
+ * Translates connection options from URLs, environment variables and option files into settings of a {@link
+ * DatabaseUrl}. An unsupported option is an error, because ignoring it could make the job change another table than its
+ * author expects.
  */
 final class DriverOptions {
     private static final Set<String> OWN_FOR_POSTGRESQL =
@@ -20,13 +21,17 @@ final class DriverOptions {
     private static final Set<String> OWN_FOR_MYSQL =
             words("host port socket protocol dbname user password sslcapath mysqlcert mysqlkey mysqlkeypassword");
 
-    /** The settings that freno evaluates itself, instead of passing them to the driver. */
+    /**
+     * The connection settings that freno evaluates itself, such as host and port, instead of passing them to the
+     * driver.
+     */
     static final Set<String> OWN = Stream.of(OWN_FOR_POSTGRESQL, OWN_FOR_MYSQL, Set.of(DatabaseUrl.MONITORING))
             .flatMap(Set::stream)
             .collect(Collectors.toUnmodifiableSet());
 
     /**
-     * Options without an effect on a job: for pools, idle connections, or the types of a programming language.
+     * Connection options that freno ignores, because they do not affect a job: those for pools, for idle connections,
+     * or for the types of a programming language.
      */
     private static final Set<String> WITHOUT_EFFECT = words("""
             adapter autoreconnect characterencoding charset clientencoding connectionlimit connmaxage encoding
@@ -34,13 +39,14 @@ final class DriverOptions {
             maxconnections minconnections pgbouncer pool poolsize pooltimeout preparedstatements reconnect serverversion
             servertimezone sslcompression sslsni statementcachesize tcpusertimeout useunicode zerodatetimebehavior""");
 
-    /** Options of the driver that would lead to another server, or that freno sets itself. */
+    /** JDBC driver options that freno rejects, because they would lead to another server or freno sets them itself. */
     private static final Set<String> REFUSED = words("""
             connectexecutor gssencmode pghost pgport pgdbname pipe replication socketfactory
             socketfactoryarg sslfactory sslfactoryarg targetservertype tlssockettype""");
 
     /**
-     * Values that freno fulfils anyway: it writes to the primary, and does not encrypt with Kerberos.
+     * Connection options that freno accepts because it behaves that way anyway: it writes to the primary, and does not
+     * encrypt with Kerberos.
      */
     private static final Set<String> FULFILLED = Set.of(
             "targetsessionattrs=any",
@@ -50,7 +56,10 @@ final class DriverOptions {
             "gssencmode=prefer",
             "gssencmode=disable");
 
-    /** The driver's or freno's own name for options that other programs call differently. */
+    /**
+     * Maps the option names of other PostgreSQL clients, such as {@code appname}, to those of the JDBC driver or of
+     * freno.
+     */
     private static final Map<String, String> POSTGRESQL_NAMES = Map.ofEntries(
             Map.entry("appname", "applicationname"),
             Map.entry("database", "dbname"),
@@ -75,7 +84,10 @@ final class DriverOptions {
     private static final Map<String, String> POSTGRESQL_SSL =
             Map.of("true", "verify-full", "", "verify-full", "false", "prefer");
 
-    /** The driver's TLS modes by the names that {@code mysql} and older drivers use. */
+    /**
+     * Maps the TLS modes of {@code mysql} and older drivers, such as {@code VERIFY_CA}, to those of MariaDB's JDBC
+     * driver.
+     */
     private static final Map<String, String> SSL_MODES = Map.of(
             "DISABLED", "disable",
             "PREFERRED", Database.PREFER,
@@ -95,11 +107,11 @@ final class DriverOptions {
     }
 
     /**
-     * Adds an option, unless the settings have it already.
+     * Translates a connection option and adds it to the settings, unless the settings already have a value for it.
      *
-     * @param option its name in {@code psql}, {@code mysql}, or the driver of any language
-     * @param source where the option comes from, for a message
-     * @throws IllegalArgumentException if freno cannot honour the option
+     * @param option the option's name in {@code psql}, {@code mysql}, or the driver of any language
+     * @param source where the option comes from, for the error message
+     * @throws IllegalArgumentException if freno does not support the option
      */
     static void put(Map<String, String> settings, DatabaseUrl.Kind kind, String option, String value, String source) {
         boolean isMySql = kind == DatabaseUrl.Kind.MYSQL;
@@ -126,7 +138,9 @@ final class DriverOptions {
                 });
     }
 
-    /** The option in the driver's letter case; empty if the driver has no such option. */
+    /**
+     * Returns an option's name as the JDBC driver spells it, such as {@code sslMode}; empty if there is no such option.
+     */
     private static String driverOption(DatabaseUrl.Kind kind, String word) {
         String url = "jdbc:" + kind.driver + "://localhost/";
         try {

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Writes the {@code GRANT} statements that give an account a missing right, and no more than the job needs. */
+/** Builds the {@code GRANT} statements that give an account a missing privilege, and no more than the job needs. */
 final class Grants {
     private static final int DATABASE_DENIED_IN_MYSQL = 1044;
     private static final Set<Integer> TABLE_DENIED_IN_MYSQL = Set.of(1142, 1143);
@@ -35,7 +35,10 @@ final class Grants {
     private static final String IDENTIFIER = "(?:`[^`]+`|\"[^\"]+\"|[\\p{L}\\p{N}_$]+)";
     private static final String TABLE_NAME = "(?:(?<schema>" + IDENTIFIER + ")\\.)?(?<table>" + IDENTIFIER + ")";
 
-    /** Finds most tables that a statement writes to. For a table that it misses, the server's error names the right. */
+    /**
+     * Matches the target table of most DELETE, INSERT and UPDATE statements. For a table that the pattern misses,
+     * MySQL's error message names the missing privilege.
+     */
     private static final Pattern WRITE =
             Pattern.compile("(?i)\\b(?<verb>DELETE\\s+FROM|INSERT(?:\\s+IGNORE)?\\s+INTO|UPDATE)"
                     + "(?<!KEY UPDATE|FOR UPDATE|DO UPDATE)\\s+(?:ONLY\\s+)?" + TABLE_NAME);
@@ -47,7 +50,9 @@ final class Grants {
     private final String statements;
 
     /**
-     * @param connection a session of the account that lacks the right
+     * Prepares the {@code GRANT} statements for the account of a session.
+     *
+     * @param connection a session of the account that lacks a privilege
      * @param statements the job's SQL; empty if there is no job
      */
     Grants(Connection connection, DatabaseUrl url, List<String> statements) {
@@ -69,7 +74,8 @@ final class Grants {
             return "GRANT pg_monitor TO " + account();
         }
         ServerVersion version = ServerVersion.parse(Sql.text(connection, "SELECT VERSION()"));
-        boolean isSplit = version.mariaDb() && version.isAtLeast(10, 5, 2); // MariaDB then split up its privileges
+        // MariaDB 10.5.2 split the replication privileges.
+        boolean isSplit = version.mariaDb() && version.isAtLeast(10, 5, 2);
         String readPosition = !isSplit
                 ? "REPLICATION CLIENT"
                 : version.isAtLeast(10, 5, 9) ? "REPLICA MONITOR" : "REPLICATION SLAVE ADMIN";
@@ -83,7 +89,10 @@ final class Grants {
                 "*.*");
     }
 
-    /** The statements that remedy an error; none if the error does not show which right is missing. */
+    /**
+     * Returns the {@code GRANT} statements that fix an error; none if the error does not show which privilege is
+     * missing.
+     */
     List<String> forFailure(SQLException failure) throws SQLException {
         String message = String.valueOf(failure.getMessage());
         return url.kind() == Kind.MYSQL ? forMySql(failure.getErrorCode(), message) : forPostgres(message);
@@ -118,7 +127,7 @@ final class Grants {
         return grants;
     }
 
-    /** MySQL's error names only the table, so its database is taken from the job's SQL. */
+    /** Finds a table's database in the job's SQL, because MySQL's "command denied" error names only the table. */
     private String databaseOf(String table) {
         for (Matcher name = Pattern.compile(TABLE_NAME).matcher(statements); name.find(); ) {
             if (name.group("schema") != null && unquote(name.group("table")).equals(table)) {
@@ -147,7 +156,10 @@ final class Grants {
         };
     }
 
-    /** PostgreSQL's error does not name the privilege, so there is advice only for tables that the job itself uses. */
+    /**
+     * Returns the {@code GRANT} for a table in PostgreSQL's "permission denied". That error does not name the
+     * privilege, so only tables that the job itself uses get a suggestion.
+     */
     private List<String> forPostgresTable(String name) throws SQLException {
         boolean isUsed = name.equals(CHECKPOINT_TABLE)
                 || statements.toLowerCase(Locale.ROOT).contains(name.toLowerCase(Locale.ROOT));
@@ -176,7 +188,7 @@ final class Grants {
                 statements.replace("\"", ""));
     }
 
-    /** {@code SELECT}, and the privilege for each statement of the job that writes to this table. */
+    /** Returns the privileges that the job needs on a table: {@code SELECT}, and one for each kind of write to it. */
     private Set<String> neededOn(String table) {
         if (table.equals(CHECKPOINT_TABLE)) {
             return new LinkedHashSet<>(List.of("SELECT", "INSERT", "UPDATE", "DELETE"));
@@ -194,7 +206,10 @@ final class Grants {
         return "GRANT " + String.join(", ", privileges) + " ON " + object + " TO " + account();
     }
 
-    /** The account that the server has matched, such as {@code 'job'@'%'}, or the role that the session has set. */
+    /**
+     * Returns the quoted grantee: the session's MySQL account, such as {@code 'job'@'%'}, or its current PostgreSQL
+     * role.
+     */
     private String account() throws SQLException {
         if (url.kind() == Kind.POSTGRESQL) {
             return Sql.text(connection, "SELECT quote_ident(current_user)");

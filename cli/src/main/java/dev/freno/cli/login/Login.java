@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the text of {@code --database} into a complete address. What the text lacks comes from the variables and files
- * that {@code psql} and {@code mysql} read, so no password has to be in the list of processes.
+ * Turns the value of {@code --database} into a complete address. Missing settings come from the variables and files
+ * that {@code psql} and {@code mysql} read, so that no password has to appear in the output of {@code ps}.
  *
  * @param environment the variables of this process
  * @param home the directory with {@code .my.cnf} and {@code .pgpass}
@@ -33,11 +33,11 @@ public record Login(
             List.of("PGDATABASE", "PGSERVICE", "PGHOST", "PGHOSTADDR", "PGUSER");
 
     /**
-     * The paths that are compiled into {@code psql} and {@code mysql}.
+     * The default file and socket paths that are compiled into {@code psql} and {@code mysql}.
      *
-     * @param optionFiles read before {@code ~/.my.cnf}
-     * @param mySqlSockets the first that exists is the default socket; not empty
-     * @param postgresSocketDirectories the first with a socket for the port is the default; not empty
+     * @param optionFiles the option files that are read before {@code ~/.my.cnf}
+     * @param mySqlSockets the possible MySQL sockets, of which the first that exists is used; not empty
+     * @param postgresSocketDirectories the directories that are searched in order for PostgreSQL's socket; not empty
      * @param postgresSettings the directory of the system's {@code pg_service.conf}
      */
     public record SystemPaths(
@@ -76,8 +76,8 @@ public record Login(
     }
 
     /**
-     * The complete address for {@code --database}. Only a database name alone makes this method connect, to find out
-     * which kind of server has the database.
+     * Returns the complete address for the value of {@code --database}. If the value is only a database name, this
+     * method connects to find out whether PostgreSQL or MySQL has that database.
      *
      * @param argument a URL, libpq's {@code host=… dbname=…}, a database name, or empty to use the environment
      * @throws IllegalArgumentException naming the setting that freno cannot honour
@@ -115,7 +115,7 @@ public record Login(
     }
 
     /**
-     * Adds the settings from variables and files to an address.
+     * Fills in the settings that an address lacks from environment variables and files such as {@code ~/.pgpass}.
      *
      * @throws IllegalArgumentException naming the setting that freno cannot honour
      */
@@ -136,14 +136,20 @@ public record Login(
         return environment.getOrDefault(name, "");
     }
 
-    /** Adds the option that a variable stands for, unless the settings have that option already. */
+    /**
+     * Copies an environment variable such as {@code PGHOST} to its connection option, unless that option is set
+     * already.
+     */
     void addVariable(Map<String, String> settings, Kind kind, String variable, String option) {
         if (!variable(variable).isEmpty()) {
             DriverOptions.put(settings, kind, option, variable(variable), variable);
         }
     }
 
-    /** The shell does not expand {@code ~} in {@code --defaults-file=~/job.cnf}, and {@code mysql} does. */
+    /**
+     * Expands {@code ~/} in a path as {@code mysql} does, because the shell leaves {@code --defaults-file=~/job.cnf} as
+     * it is.
+     */
     String expandHome(String path) {
         return path.startsWith("~/") ? home + path.substring(1) : path;
     }

@@ -13,20 +13,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Adds the way out to an error of the server: where the password comes from, a TLS setting, or a {@code GRANT}. */
+/**
+ * Adds a remedy to a database's login or permission error: where to put the password, a TLS setting, or a {@code
+ * GRANT}.
+ */
 final class LoginErrors {
-    /** The state with which PostgreSQL's driver reports that the server wants a password and there is none. */
+    /** The SQLSTATE with which PostgreSQL's driver reports that the server requires a password, and none was given. */
     private static final String NO_PASSWORD = "08004";
 
     private static final Pattern UNKNOWN_ROLE = Pattern.compile("role \".*\" does not exist");
 
-    /** Refusals by PostgreSQL that no password changes. */
+    /** Matches PostgreSQL's login errors that a password cannot fix, such as failed peer authentication. */
     private static final Pattern REFUSED_WITHOUT_PASSWORD = Pattern.compile(
             "(Peer|Ident|certificate) authentication|client certificate|pg_hba.conf|" + UNKNOWN_ROLE.pattern());
 
     private LoginErrors() {}
 
-    /** Whether a password could help, on one of the routes that were tried. */
+    /** Whether any of the failed login attempts, by Unix socket or by TCP, could succeed with a password. */
     static boolean wantsPassword(SQLException failure) {
         return attempts(failure).anyMatch(LoginErrors::isAboutPassword);
     }
@@ -98,13 +101,16 @@ final class LoginErrors {
         return notes;
     }
 
-    /** Asks the server for the account's name. If the job's database is closed to the account, another one serves. */
+    /**
+     * Returns the {@code GRANT} statements that fix a permission error. That needs a session, so if the account may not
+     * open the job's database, freno connects to {@code postgres}, or on MySQL to no database.
+     */
     private static List<String> grants(DatabaseUrl url, SQLException failure, List<String> statements) {
         for (String database : List.of(url.database(), url.kind() == Kind.MYSQL ? "" : "postgres")) {
             try (Connection connection = new Database(ServerSearch.find(url.with("dbname", database))).connect()) {
                 return new Grants(connection, url, statements).forFailure(failure);
             } catch (SQLException refused) {
-                // Without a session, the server's own message has to do.
+                // If no login succeeds, the user sees only the server's error message, without a suggested GRANT.
             }
         }
         return List.of();

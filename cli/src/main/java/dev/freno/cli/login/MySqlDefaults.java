@@ -18,16 +18,21 @@ import java.util.stream.Stream;
  * Completes an address as {@code mysql} and {@code mariadb} do: from option files, variables and the default socket.
  */
 final class MySqlDefaults {
-    /** The groups that {@code mariadb} reads. {@code mysql} reads the first two. */
+    /**
+     * The option file groups that {@code mariadb} reads. {@code mysql} reads only {@code [client]} and {@code [mysql]}.
+     */
     private static final Set<String> CLIENT_GROUPS =
             Set.of("client", "mysql", "client-server", "client-mariadb", "mariadb-client");
 
-    /** The group with the account and the TLS files for all replicas. */
+    /** The group in {@code ~/.my.cnf} that holds the account and the TLS files for all replicas. */
     static final String REPLICA_GROUP = "freno-replica";
 
     private static final String VERIFY = "ssl-verify-server-cert";
 
-    /** The options about the login. The others, such as {@code pager}, are about the program {@code mysql} itself. */
+    /**
+     * The options that freno reads from an option file. Others, such as {@code pager}, only concern the {@code mysql}
+     * client.
+     */
     private static final List<String> LOGIN_OPTIONS = List.of(("host port socket protocol user password database"
                     + " init-command ssl ssl-mode ssl-ca ssl-capath ssl-cert ssl-key ssl-passphrase ssl-crl ssl-crlpath"
                     + " ssl-fp ssl-fplist " + VERIFY)
@@ -91,7 +96,10 @@ final class MySqlDefaults {
         return CLIENT_GROUPS.stream().anyMatch(name -> group.equals(name) || group.equals(name + suffix));
     }
 
-    /** Adds the options of some groups to the settings that lack them. Of two equal options, the last one counts. */
+    /**
+     * Copies the options of the selected option file groups into the settings, without overriding a setting. If an
+     * option occurs twice, the last value is used.
+     */
     private void addOptions(Map<String, String> settings, List<Option> options, Predicate<String> groups) {
         Map<String, Option> last = new HashMap<>();
         options.stream().filter(option -> groups.test(option.group())).forEach(option -> {
@@ -116,7 +124,8 @@ final class MySqlDefaults {
     }
 
     /**
-     * MariaDB accepts each unambiguous prefix, such as {@code pass}. Empty for an option that is not about the login.
+     * Expands an abbreviated option, such as {@code pass} for {@code password}, as MariaDB's client does. Returns empty
+     * for an option that does not concern the login.
      */
     private static String fullName(String name) {
         if (LOGIN_OPTIONS.contains(name)) {
@@ -127,7 +136,10 @@ final class MySqlDefaults {
         return name.length() >= SHORTEST_ABBREVIATION && candidates.size() == 1 ? candidates.getFirst() : "";
     }
 
-    /** The driver's mode for MariaDB's two switches; empty if they leave it to {@link DatabaseUrl#tlsMode}. */
+    /**
+     * Translates MariaDB's options {@code ssl} and {@code ssl-verify-server-cert} into the JDBC driver's {@code
+     * sslMode}. Returns empty if the default of {@link DatabaseUrl#tlsMode} applies.
+     */
     private static String tlsMode(Map<String, Option> options) {
         Option ssl = options.get("ssl");
         Option verify = options.get(VERIFY);
@@ -148,14 +160,16 @@ final class MySqlDefaults {
         return OFF.contains(option.value().toLowerCase(Locale.ROOT));
     }
 
-    /** As for {@code mysql}, the host {@code localhost} and a missing host mean the socket. */
+    /**
+     * Chooses between Unix socket and TCP. As in {@code mysql}, the host {@code localhost} or no host means the socket.
+     */
     private DatabaseUrl withRoute(DatabaseUrl complete, DatabaseUrl address) {
         String protocol = complete.setting("protocol").toLowerCase(Locale.ROOT);
         if (!protocol.matches("|tcp|socket")) {
             throw new IllegalArgumentException("freno has no protocol '" + protocol + "': use tcp or socket");
         }
         if (!address.setting("socket").isEmpty()) {
-            return complete.with("host", "localhost"); // the address counts more than a host in an option file
+            return complete.with("host", "localhost"); // a socket in the URL overrides an option file's host
         }
         if (!complete.setting("host").matches("(?i)|localhost") || protocol.equals("tcp")) {
             return complete.with("socket", "").withRoute(Route.TCP);
@@ -167,7 +181,10 @@ final class MySqlDefaults {
         return local.withRoute(address.setting("port").isEmpty() ? Route.SOCKET_THEN_TCP : Route.TCP_THEN_SOCKET);
     }
 
-    /** The first socket that exists. The default sockets count only if no file and no variable names a socket. */
+    /**
+     * Returns the first MySQL socket that exists. The default paths are tried only if no file or variable names a
+     * socket.
+     */
     private String socket(String ofOptionFiles) {
         List<Path> named = Stream.of(ofOptionFiles, login.variable("MYSQL_UNIX_PORT"))
                 .filter(path -> !path.isEmpty())

@@ -30,12 +30,12 @@ import org.mariadb.jdbc.export.ExceptionFactory;
 import org.mariadb.jdbc.plugin.TlsSocketPlugin;
 import org.mariadb.jdbc.util.ConfigurableSocketFactory;
 
-/** Opens the sessions of a command on MySQL and MariaDB. */
+/** Opens the command line's JDBC connections to MySQL and MariaDB. */
 final class MySqlSessions {
     private static final String TLS_PLUGIN = "freno-command";
 
     /**
-     * Undoes what would make a job go wrong without an error.
+     * Resets the session variables that could make a job go wrong without an error.
      *
      * <ul>
      *   <li>The driver turns on {@code IGNORE_SPACE}, with which some column names are treated as functions.
@@ -61,7 +61,7 @@ final class MySqlSessions {
         options.setProperty("connectTimeout", Long.toString(Database.CONNECT_TIMEOUT.toMillis()));
         options.setProperty("allowPublicKeyRetrieval", "true");
         options.setProperty("connectionAttributes", "program_name:" + url.programName());
-        options.setProperty("jdbcCompliantTruncation", "false"); // otherwise the driver adds a mode to sql_mode
+        options.setProperty("jdbcCompliantTruncation", "false"); // true would add STRICT_TRANS_TABLES to sql_mode
         options.putAll(url.options());
         options.setProperty("socketFactory", Sockets.class.getName());
         options.setProperty("tlsSocketType", TLS_PLUGIN);
@@ -87,8 +87,8 @@ final class MySqlSessions {
     }
 
     /**
-     * To hide which accounts exist, MySQL asks an unknown account for a random authentication method. The driver or the
-     * server can lack that method, and their messages do not sound like a refusal.
+     * Turns an error about an unavailable authentication plugin into "Access denied". To hide which accounts exist,
+     * MySQL asks an unknown account for a random plugin, which the driver or the server may lack.
      */
     private static SQLException reworded(SQLException refused, DatabaseUrl url) {
         Matcher method = UNAVAILABLE_METHOD.matcher(String.valueOf(refused.getMessage()));
@@ -115,8 +115,8 @@ final class MySqlSessions {
     }
 
     /**
-     * Uses TLS if the server's greeting offers it, on the same connection: MySQL blocks a host after too many aborted
-     * handshakes.
+     * Connects with TLS if the server's handshake packet offers it, and otherwise without. A single connection is used
+     * for both, because MySQL blocks a host after too many aborted handshakes.
      */
     private static Connection openWithTlsIfOffered(DatabaseUrl url, String jdbcUrl, Properties options)
             throws SQLException {
@@ -146,7 +146,9 @@ final class MySqlSessions {
         return ScopedValue.where(DriverSockets.NEXT, socket).call(() -> DriverManager.getConnection(jdbcUrl, options));
     }
 
-    /** A socket whose greeting is read before the driver gets the socket. */
+    /**
+     * A socket from which freno reads MySQL's handshake packet first. The JDBC driver then reads the same packet again.
+     */
     private static final class GreetedSocket extends RoutedSocket {
         private @Nullable MySqlGreeting greeting;
 
@@ -165,7 +167,10 @@ final class MySqlSessions {
         }
     }
 
-    /** The {@code socketFactory}. The driver also uses it from other threads, to cancel a statement. */
+    /**
+     * The {@code socketFactory} for MariaDB's driver. The driver also calls it from other threads, to cancel a
+     * statement.
+     */
     public static final class Sockets extends ConfigurableSocketFactory {
         private Properties options = new Properties();
 
@@ -200,7 +205,9 @@ final class MySqlSessions {
         }
     }
 
-    /** Gives the driver the certificates of {@link TlsFiles}. The driver finds this class as a service. */
+    /**
+     * Supplies the certificates of {@link TlsFiles} to MariaDB's driver, which loads this class with a ServiceLoader.
+     */
     public static final class TlsPlugin implements TlsSocketPlugin {
         @Override
         public String type() {

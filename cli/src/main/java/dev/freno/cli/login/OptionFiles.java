@@ -21,18 +21,22 @@ final class OptionFiles {
 
     private static final Pattern INCLUDE = Pattern.compile("(?i)!\\s*include(?<directory>dir)?\\s+(?<path>.+)");
 
-    /** The part of a line before its comment. In quotes, {@code #} starts no comment and a backslash escapes. */
+    /**
+     * Matches a line of an option file up to its comment. In quotes, {@code #} starts no comment and a backslash
+     * escapes.
+     */
     private static final Pattern WITHOUT_COMMENT =
             Pattern.compile("(?:\"(?:\\\\.|[^\"])*+(?:\"|$)|'(?:\\\\.|[^'])*+(?:'|$)|[^#'\"])*+");
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\([btnrs\\\\\"'])");
 
     /**
-     * One line of an option file.
+     * One option from a MySQL option file.
      *
-     * @param group in lower case
-     * @param name in lower case, with hyphens instead of underscores, and without the prefix {@code loose-}
-     * @param value empty if the line has none
+     * @param group the name of the option's {@code [group]}, in lower case
+     * @param name the option's name in lower case, with hyphens instead of underscores, and without the prefix {@code
+     *     loose-}
+     * @param value the option's value; empty if the line has none
      */
     record Option(String group, String name, String value, Path file) {}
 
@@ -41,7 +45,10 @@ final class OptionFiles {
 
     private OptionFiles() {}
 
-    /** All options of all groups, in the order in which {@code mysql} reads them. Missing files are skipped. */
+    /**
+     * Returns the options of all groups in these files, in the order in which {@code mysql} reads them. Skips missing
+     * files.
+     */
     static List<Option> read(List<Path> files) {
         OptionFiles reader = new OptionFiles();
         files.forEach(reader::readFile);

@@ -28,13 +28,13 @@ final class OwnSession {
 
     private OwnSession() {}
 
-    /** Makes the driver use these sockets. */
+    /** Sets the options that make PostgreSQL's driver use the sockets that filter its startup message. */
     static void use(Properties options) {
         options.setProperty("socketFactory", Plain.class.getName());
         options.setProperty("sslfactory", Encrypted.class.getName());
     }
 
-    /** Passes on what the driver writes, but removes the two parameters from the startup message. */
+    /** Forwards the driver's output to PostgreSQL, but removes TimeZone and DateStyle from the startup message. */
     static final class Startup extends OutputStream {
         private static final int HEADER = 8;
         private static final int VERSION_AT = 5;
@@ -55,7 +55,7 @@ final class OwnSession {
 
         @Override
         public void write(byte[] bytes, int offset, int count) throws IOException {
-            // SSLRequest and the startup message begin with a length, whose first byte is 0. A TLS record never does.
+            // Buffer only an SSLRequest or the startup message. Both begin with the byte 0, unlike a TLS record.
             isPastStartup |= message.size() == 0 && count > 0 && bytes[offset] != 0;
             (isPastStartup ? server : message).write(bytes, offset, count);
         }
@@ -64,7 +64,7 @@ final class OwnSession {
         public void flush() throws IOException {
             if (message.size() > 0) {
                 byte[] written = message.toByteArray();
-                isPastStartup = written[VERSION_AT] == VERSION; // otherwise it is an SSLRequest
+                isPastStartup = written[VERSION_AT] == VERSION; // an SSLRequest has no protocol version 3
                 server.write(isPastStartup ? withoutSettings(written) : written);
                 message.reset();
             }
@@ -94,7 +94,9 @@ final class OwnSession {
         }
     }
 
-    /** The {@code socketFactory}. The driver also uses it from other threads, to cancel a statement. */
+    /**
+     * The {@code socketFactory} for PostgreSQL's driver, which also calls it from other threads to cancel a statement.
+     */
     public static final class Plain extends DriverSockets {
         private final Properties options;
 
@@ -125,7 +127,7 @@ final class OwnSession {
         }
     }
 
-    /** Delegates the methods that the driver calls, and filters the output. */
+    /** Wraps a TLS socket, to remove TimeZone and DateStyle from the startup message before it is encrypted. */
     private static final class EncryptedSocket extends SSLSocket {
         private final SSLSocket socket;
 

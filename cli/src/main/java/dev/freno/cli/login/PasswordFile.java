@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** PostgreSQL's {@code ~/.pgpass}: lines of {@code host:port:database:user:password}, where {@code *} matches all. */
+/** Looks up passwords in PostgreSQL's {@code ~/.pgpass}, whose lines are {@code host:port:database:user:password}. */
 final class PasswordFile {
     private static final int PASSWORD_FIELD = 5;
 
-    /** A backslash escapes a colon that is part of a field. */
+    /** Matches the five fields of a {@code .pgpass} line. A backslash escapes a colon that is part of a field. */
     private static final Pattern LINE =
             Pattern.compile(String.join(":", Collections.nCopies(PASSWORD_FIELD, "((?:\\\\.|[^:])*+)")) + ".*");
 
     private PasswordFile() {}
 
     /**
-     * The password of the first line that matches the address of one server; empty if no line does. A Unix socket
-     * matches the host {@code localhost}, and the name of its directory.
+     * Returns the password of the first {@code .pgpass} line that matches a server's address; empty if no line matches.
+     * A Unix socket matches the host {@code localhost}, and the name of the socket's directory.
      */
     static String find(Path file, DatabaseUrl url) {
         Path socket = url.socket();

@@ -12,16 +12,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Completes an address as libpq does: from a service, the {@code PG…} variables, and the files in the home directory.
+ * Completes a PostgreSQL address as libpq does: from {@code pg_service.conf}, variables such as {@code PGHOST}, and the
+ * files in the home directory.
  */
 final class PostgresDefaults {
-    /** The options that have a variable: {@code PG} and the option's name in upper case. */
+    /** The libpq options that can come from an environment variable, such as {@code sslmode} from {@code PGSSLMODE}. */
     private static final List<String> OPTIONS_WITH_VARIABLE = List.of("""
             host hostaddr port database user password passfile options appname sslmode requiressl sslnegotiation sslcert
             sslkey sslrootcert sslcrl sslcrldir requirepeer requireauth channelbinding gssencmode krbsrvname
             connect_timeout targetsessionattrs""".split("\\s+"));
 
-    /** Variables that set a parameter of the session. */
+    /** The environment variables that set a session parameter, such as {@code PGTZ} for {@code TimeZone}. */
     private static final List<Map.Entry<String, String>> SESSION_VARIABLES =
             List.of(Map.entry("PGTZ", "TimeZone"), Map.entry("PGDATESTYLE", "DateStyle"), Map.entry("PGGEQO", "geqo"));
 
@@ -87,7 +88,10 @@ final class PostgresDefaults {
         return options;
     }
 
-    /** libpq sends these variables after {@code options}, so they override a parameter that is set there. */
+    /**
+     * Appends {@code PGTZ}, {@code PGDATESTYLE} and {@code PGGEQO} to the connection's {@code options}, so that they
+     * override the same parameter in {@code PGOPTIONS}, as in libpq.
+     */
     private void addSessionVariables(Map<String, String> settings) {
         for (Map.Entry<String, String> variable : SESSION_VARIABLES) {
             String value = login.variable(variable.getKey());
@@ -112,7 +116,7 @@ final class PostgresDefaults {
             }
             return withFiles.with("sslmode", "verify-full");
         }
-        // libpq checks the certificate with sslmode=require, too, if it has an authority.
+        // As in libpq, sslmode=require also verifies the server's certificate if a CA file is configured.
         return withFiles.setting("sslmode").equals("require") && !authority.isEmpty()
                 ? withFiles.with("sslmode", "verify-ca")
                 : withFiles;
@@ -123,10 +127,10 @@ final class PostgresDefaults {
         return Files.exists(file) ? file.toString() : "";
     }
 
-    /** Without a host, libpq connects to the socket in the directory that its distribution has compiled in. */
+    /** Adds the default Unix socket to an address without a host, as libpq does. */
     private DatabaseUrl withDefaultSocket(DatabaseUrl url) {
         if (!url.setting("host").isEmpty()) {
-            return url.withRoute(Route.TCP); // a directory as the host is resolved for each server
+            return url.withRoute(Route.TCP); // perServer() turns a host such as /tmp into a socket later
         }
         List<Path> sockets = login.system().postgresSocketDirectories().stream()
                 .map(directory -> DatabaseUrl.postgresSocket(

@@ -10,7 +10,7 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Opens the sessions of a command on PostgreSQL. */
+/** Opens the command line's JDBC connections to PostgreSQL. */
 final class PostgresSessions {
     /** Extracts the date order from the error with which PostgreSQL's driver rejects any {@code DateStyle} but ISO. */
     private static final Pattern OTHER_DATE_STYLE = Pattern.compile("(SQL|Postgres|German), (?<order>DMY|MDY|YMD)");
@@ -24,7 +24,7 @@ final class PostgresSessions {
         options.setProperty("password", url.password());
         options.setProperty("connectTimeout", Long.toString(Database.CONNECT_TIMEOUT.toSeconds()));
         options.setProperty("ApplicationName", url.programName());
-        // A pooler does not have the statements that were prepared on another connection.
+        // Use no named prepared statements, because behind a pooler the next transaction may get another backend.
         options.setProperty("prepareThreshold", "0");
         options.putAll(url.options());
         if (url.tlsMode() == Tls.Mode.DISABLED) {
@@ -43,7 +43,7 @@ final class PostgresSessions {
 
     private static SQLException reworded(SQLException refused, DatabaseUrl url) {
         if (url.socket() != null && ServerSearch.isUnreachable(refused) && refused.getCause() != null) {
-            // The driver's message names localhost and advises to check TCP/IP.
+            // For a Unix socket, the driver's message would wrongly name localhost and advise checking TCP/IP.
             return new SQLException(
                     "cannot connect to " + refused.getCause().getMessage(), refused.getSQLState(), refused);
         }

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The values of {@code --replica}: {@code [USER[:PASSWORD]@]HOST[:PORT]}. */
+/** Parses the values of {@code --replica}, which have the form {@code [USER[:PASSWORD]@]HOST[:PORT]}. */
 public final class ReplicaFlag {
     private ReplicaFlag() {}
 
     /**
-     * The server that a value names.
+     * Returns the host and port in a value of {@code --replica}.
      *
      * @throws IllegalArgumentException if the host or the port is wrong; the message has no password
      */
@@ -23,7 +23,10 @@ public final class ReplicaFlag {
         return InstanceKey.parse(value.substring(value.lastIndexOf('@') + 1), kind.port());
     }
 
-    /** The primary's address, with the account that each value names for its replica. */
+    /**
+     * Adds the accounts from values such as {@code --replica monitor@db2} to the primary's address, for use on those
+     * replicas.
+     */
     public static DatabaseUrl addAccounts(DatabaseUrl primary, List<String> values) {
         DatabaseUrl url = primary;
         for (String value : values) {
@@ -32,7 +35,9 @@ public final class ReplicaFlag {
         return url;
     }
 
-    /** A warning for the user if a value has a password. */
+    /**
+     * Returns a warning if a value of {@code --replica} contains a password, which other users can see with {@code ps}.
+     */
     public static Optional<String> passwordWarning(List<String> values, Kind kind) {
         if (values.stream().noneMatch(value -> account(value).containsKey("password"))) {
             return Optional.empty();
@@ -41,7 +46,7 @@ public final class ReplicaFlag {
                 + passwordPlace(kind));
     }
 
-    /** A sentence, without its full stop, for a replica that has refused the login. */
+    /** Returns advice on using another account on a replica that refused the login, without a final full stop. */
     public static String adviseOtherAccount(InstanceKey replica, Kind kind) {
         return "To use another account there, add --replica USER@" + replica + ", with the password in "
                 + passwordPlace(kind);

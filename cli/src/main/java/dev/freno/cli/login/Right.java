@@ -1,11 +1,11 @@
 package dev.freno.cli.login;
 
-/** What an account must be allowed so that freno can watch a database. {@link Database#grant} writes the statement. */
+/** The privileges that freno needs to watch a database. {@link Database#grant} builds the {@code GRANT} for each. */
 public enum Right {
-    /** To list the replicas of a primary with their addresses, and to read how far each one is. */
+    /** The privileges to list a primary's replicas with their addresses, and to read their replication positions. */
     LIST_REPLICAS,
-    /** To count the sessions of other accounts. */
+    /** The privilege to see the sessions of other accounts: {@code PROCESS} or {@code pg_monitor}. */
     SEE_SESSIONS,
-    /** To read the binlog position and the replication status. */
+    /** The privilege to read the binlog position and the replication status. */
     READ_POSITION
 }

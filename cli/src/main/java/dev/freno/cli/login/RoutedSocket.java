@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A socket for a JDBC driver that connects to a Unix socket, or to libpq's {@code hostaddr}, instead of the host in the
- * driver's URL. The drivers create socket factories by name, so the target travels among the driver's options.
+ * driver's URL. The drivers instantiate socket factories by class name, so the target is passed in the driver's
+ * options.
  */
 class RoutedSocket extends DatabaseSocket {
     private static final String SOCKET = "freno.socket";
@@ -23,14 +24,14 @@ class RoutedSocket extends DatabaseSocket {
         this.options = options;
     }
 
-    /** Adds the target of an address with one server to the driver's options. */
+    /** Copies the Unix socket and the {@code hostaddr} of a server's address into the JDBC driver's options. */
     static void addTarget(Properties options, DatabaseUrl url) {
         Path socket = url.socket();
         options.setProperty(SOCKET, socket == null ? "" : socket.toString());
         options.setProperty(HOST_ADDRESS, url.setting("hostaddr"));
     }
 
-    /** Where to connect for an address with one server; null for the server's host and port. */
+    /** Returns the Unix socket or the {@code hostaddr} of a server's address; null to connect to its host and port. */
     static @Nullable SocketAddress target(DatabaseUrl url) {
         Properties options = new Properties();
         addTarget(options, url);

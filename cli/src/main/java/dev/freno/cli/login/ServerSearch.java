@@ -19,22 +19,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the one server that an address means, by logging in: the primary among several hosts, the socket or TCP on this
- * machine, and PostgreSQL or MySQL for a database name alone. If two servers fit, freno refuses to guess.
+ * Resolves an ambiguous database address to one server by logging in. It chooses the primary among several hosts, the
+ * Unix socket or TCP on this machine, and PostgreSQL or MySQL for a bare database name. If two local servers fit, the
+ * search fails instead of guessing.
  */
 final class ServerSearch {
     private static final int UNKNOWN_DATABASE_IN_MYSQL = 1049;
     private static final String UNKNOWN_DATABASE_IN_POSTGRESQL = "3D000";
 
-    /** The logins that have failed so far, in their order. */
+    /** The errors of the failed login attempts, oldest first. */
     private final List<SQLException> failures = new ArrayList<>();
 
     private ServerSearch() {}
 
     /**
-     * The address of the primary, or of a replica if the address has no primary, with a single route.
+     * Logs in to the hosts of an address, and returns the primary's address, or a replica's if no primary is reachable.
+     * The result uses either the Unix socket or TCP, whichever worked.
      *
-     * @throws SQLException the failure of the first server that answered. Other refusals are suppressed in it
+     * @throws SQLException the error of the first server that was reachable, with the other errors as suppressed
      */
     static DatabaseUrl find(DatabaseUrl url) throws SQLException {
         ServerSearch search = new ServerSearch();
@@ -85,7 +87,8 @@ final class ServerSearch {
                 }
                 int refusals = failures.size();
                 Listener listener = hasSocket ? logIn(bySocket) : null;
-                failures.subList(refusals, failures.size()).clear(); // the socket may be another server's
+                // Drop the socket's login errors, because the socket may belong to another server.
+                failures.subList(refusals, failures.size()).clear();
                 yield listener != null && listener.port == url.server().port() ? bySocket : null;
             }
             case SOCKET_THEN_TCP -> {
@@ -107,14 +110,17 @@ final class ServerSearch {
         };
     }
 
-    /** The TCP port of the server that accepted a login. */
+    /** The TCP port of a server that accepted a login, and whether the server accepts TCP connections at all. */
     private record Listener(int port, boolean isNetworked) {
         boolean listensOn(int wanted) {
             return isNetworked && port == wanted;
         }
     }
 
-    /** Names the server behind a socket by its true port, so that it is not mistaken for a replica on the default port. */
+    /**
+     * Adds the server's real TCP port to a Unix socket address, so that the server is not mistaken for a replica on the
+     * default port.
+     */
     private static @Nullable DatabaseUrl withPort(DatabaseUrl bySocket, @Nullable Listener listener) {
         return listener == null ? null : bySocket.with("port", Integer.toString(listener.port));
     }
@@ -123,7 +129,7 @@ final class ServerSearch {
     private @Nullable Listener logIn(DatabaseUrl url) {
         try (Connection connection = new Database(url).connect()) {
             if (url.kind() == Kind.POSTGRESQL || url.socket() == null) {
-                return new Listener(url.server().port(), true); // PostgreSQL's socket has the port in its name
+                return new Listener(url.server().port(), true); // the name of PostgreSQL's socket includes the port
             }
             return new Listener(
                     Integer.parseInt(Sql.text(connection, "SELECT @@port")),
@@ -134,17 +140,17 @@ final class ServerSearch {
         }
     }
 
-    /** Whether no server was reached at all. */
+    /** Whether a login failed before any server was reached: connection refused, no route, or unknown host. */
     static boolean isUnreachable(SQLException failure) {
         return Stream.of(ConnectException.class, NoRouteToHostException.class, UnknownHostException.class)
                 .anyMatch(type -> SqlConnection.cause(failure, type) != null);
     }
 
-    /** What a login to one kind of server shows about a database name. */
+    /** The result of looking for a database name on the default PostgreSQL server or the default MySQL server. */
     private enum Answer {
         NO_SERVER,
         NO_SUCH_DATABASE,
-        /** The server has the database, or has refused the login before it looked. */
+        /** The server has the database, or refused the login, so that it may have the database. */
         POSSIBLE
     }
 
@@ -192,7 +198,7 @@ final class ServerSearch {
         }
     }
 
-    /** The socket or the host that freno tries first, for messages. */
+    /** Returns the Unix socket or the host that freno tries first for an address, for use in error messages. */
     static String place(DatabaseUrl url) {
         Path socket = url.perServer().getFirst().socket();
         return socket == null ? url.server().toString() : socket.toString();

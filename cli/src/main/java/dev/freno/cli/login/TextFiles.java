@@ -9,9 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads option, service and password files. {@code psql} and {@code mysql} read bytes, so any encoding occurs. */
+/**
+ * Reads files such as {@code .my.cnf} and {@code .pgpass}, which can have any encoding because the clients read bytes.
+ */
 final class TextFiles {
-    /** Keeps a wrong path, such as that of a dump or a device, from filling the memory. */
+    /**
+     * The size limit for an option or password file, so that a wrong path, such as that of a dump, cannot fill the
+     * memory.
+     */
     static final int MAX_BYTES = 4 << 20;
 
     private static final String UTF_8_MARK = "\u00ef\u00bb\u00bf";
@@ -19,8 +24,9 @@ final class TextFiles {
     private TextFiles() {}
 
     /**
-     * The lines of a file, or none if the file is missing or this user may not read it, as with the two programs.
-     * Each line is UTF-8 if possible, and Latin-1 otherwise. A byte order mark can announce UTF-16.
+     * Returns the lines of a file. Like {@code psql} and {@code mysql}, treats a missing or unreadable file as empty.
+     * Each line is decoded as UTF-8 if possible, and otherwise as Latin-1. A file with a UTF-16 byte order mark is
+     * decoded as UTF-16.
      *
      * @throws IllegalArgumentException if the file is too large, or reading it fails
      */

@@ -23,16 +23,22 @@ import org.mariadb.jdbc.client.tls.MariaDbX509EphemeralTrustingManager;
 import org.mariadb.jdbc.client.tls.MariaDbX509TrustingManager;
 
 /**
- * The files for TLS that an address names. The job and the node that watches the replicas both load them here, so a
- * certificate that works for one of them works for the other.
+ * Loads the CA certificates and the client certificate that a database address names. The job and the node that watches
+ * the replicas both use this class, so a certificate that works for one of them works for the other.
  */
 final class TlsFiles {
-    /** libpq's value of {@code sslrootcert} for the authorities that the machine trusts. */
+    /** The value of libpq's {@code sslrootcert} that selects the operating system's trusted CA certificates. */
     static final String SYSTEM_AUTHORITIES = "system";
 
-    /** The drivers create their TLS plugins by name, so the files travel among the driver's options. */
+    /**
+     * The TLS settings, with their names for PostgreSQL and MySQL. They are passed in the JDBC driver's options,
+     * because the drivers instantiate their TLS plugins by name.
+     */
     private enum Setting {
-        /** "none", "strict", or "mariadb" if the server may prove a self-signed certificate with the password. */
+        /**
+         * How the server's certificate is verified: "none", "strict", or "mariadb", with which MariaDB may also
+         * authenticate a self-signed certificate through the account's password.
+         */
         CHECK("", ""),
         AUTHORITIES("sslrootcert", "serverSslCert"),
         AUTHORITY_DIRECTORY("", "sslcapath"),
@@ -64,12 +70,12 @@ final class TlsFiles {
         this.options = options;
     }
 
-    /** The files that {@link #addTo} has put among a driver's options. */
+    /** Reads the TLS settings back from the JDBC driver's options, into which {@link #addTo} has copied them. */
     static TlsFiles of(Properties options) {
         return new TlsFiles(options);
     }
 
-    /** The files of an address with one server. */
+    /** Returns the TLS settings of an address, which must name a single server. */
     static TlsFiles of(DatabaseUrl url) {
         Properties options = new Properties();
         boolean isMySql = url.kind() == Kind.MYSQL;
@@ -80,7 +86,8 @@ final class TlsFiles {
                 Setting.CHECK.driverOption(),
                 !url.tlsMode().verifiesCertificates() ? "none" : isMySql ? "mariadb" : "strict");
         if (!isMySql && !Files.exists(Path.of(url.setting("sslcert")))) {
-            options.remove(Setting.CERTIFICATE.driverOption()); // libpq logs in without a certificate then
+            // Like libpq, log in without a client certificate if its file is missing.
+            options.remove(Setting.CERTIFICATE.driverOption());
         }
         return new TlsFiles(options);
     }
@@ -91,7 +98,7 @@ final class TlsFiles {
                         !mySqlSettings.getOrDefault(setting.inMySql, "").isEmpty());
     }
 
-    /** The setting of an address that holds the passphrase of the client's key. */
+    /** Returns the name of the connection setting that holds the passphrase of the client certificate's key. */
     static String passphraseSetting(Kind kind) {
         return kind == Kind.MYSQL ? Setting.KEY_PASSWORD.inMySql : Setting.KEY_PASSWORD.inPostgres;
     }
@@ -104,18 +111,18 @@ final class TlsFiles {
         return options.getProperty(setting.driverOption(), "");
     }
 
-    /** The PEM file of the trusted authorities; null if the address names none. */
+    /** Returns the PEM file with the trusted CA certificates; null if the database address names none. */
     @Nullable Path authorities() {
         String file = get(Setting.AUTHORITIES);
         return file.isEmpty() || file.equals(SYSTEM_AUTHORITIES) ? null : path(file);
     }
 
-    /** JDBC URLs name their files as {@code file:/…}. */
+    /** Converts a file name to a path, without the prefix {@code file:} that JDBC URLs use. */
     private static Path path(String file) {
         return Path.of(file.replaceFirst("^file:", ""));
     }
 
-    /** Checks the server's certificate, for one connection. */
+    /** Returns a new trust manager, which verifies the server's certificate for a single connection. */
     TrustManager trust() throws IOException {
         if (get(Setting.CHECK).equals("none")) {
             return new MariaDbX509TrustingManager();
@@ -154,7 +161,10 @@ final class TlsFiles {
         return (X509TrustManager) factory.getTrustManagers()[0];
     }
 
-    /** OpenSSL reads only the files of {@code ssl-capath} that {@code openssl rehash} has named, such as 5ed36f99.0. */
+    /**
+     * Returns the files with CA certificates. As in OpenSSL, {@code ssl-capath} contributes only the files that {@code
+     * openssl rehash} has named, such as 5ed36f99.0.
+     */
     private List<Path> authorityFiles() throws IOException {
         List<Path> files = new ArrayList<>(Stream.ofNullable(authorities()).toList());
         String directory = get(Setting.AUTHORITY_DIRECTORY);
@@ -177,12 +187,17 @@ final class TlsFiles {
         return !get(Setting.CERTIFICATE).isEmpty() || !keyStoreFile().isEmpty();
     }
 
-    /** PostgreSQL's driver takes a PKCS #12 file as {@code sslkey}. */
+    /**
+     * Returns the key store with the client certificate, or empty. As in PostgreSQL's driver, {@code sslkey} may name
+     * one.
+     */
     private String keyStoreFile() {
         return get(Setting.KEY).matches("(?i).*\\.(p12|pfx)") ? get(Setting.KEY) : get(Setting.KEY_STORE);
     }
 
-    /** Presents the client certificate; null if the address names none. */
+    /**
+     * Returns the key manager that presents the client certificate; null if the database address names no certificate.
+     */
     @Nullable KeyManager clientKey() throws IOException {
         if (!keyStoreFile().isEmpty()) {
             String password =

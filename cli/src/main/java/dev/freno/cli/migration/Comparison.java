@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Tracks how two nodes' answers to the same check differ during {@code freno compare}. Not thread-safe. */
 final class Comparison {
     /**
-     * If two nodes' metric values differ by more than this fraction of the threshold, the cause is taken to be
-     * different hosts or queries, not timing.
+     * If two nodes' metric values differ by more than this fraction of the threshold, freno assumes that the nodes
+     * probe different hosts or run different queries.
      */
     private static final double MAX_VALUE_DEVIATION = 0.5;
 
@@ -187,7 +187,7 @@ final class Comparison {
     }
 
     /**
-     * Returns the differences to report: all of them if the disagreement lasts, or else only those in the HTTP status.
+     * Returns the periods of disagreement to report. Short disagreements are reported only if the HTTP status differed.
      */
     DifferencePeriods differences() {
         return isLasting() ? all : ofStatus;

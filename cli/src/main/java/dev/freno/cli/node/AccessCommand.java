@@ -75,7 +75,8 @@ public final class AccessCommand extends CommandGroup {
         private @Nullable Path config;
 
         /**
-         * Returns the node's configuration files, or the access file of {@code --file} to be read as a configuration.
+         * Returns the files from which logins are read: the access file of {@code --file}, or else the node's
+         * configuration.
          */
         private ConfigSources sources() {
             return Configurations.sources(file == null ? config : file);

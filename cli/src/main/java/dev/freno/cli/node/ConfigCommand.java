@@ -337,8 +337,8 @@ public final class ConfigCommand extends CommandGroup {
     }
 
     /**
-     * Returns the error that prevents reading the node's address from its configuration. Returns null if there is no
-     * error, or if this user only lacks permission to read the file.
+     * Returns the error in a configuration file that keeps freno from reading the node's address. Returns null if there
+     * is no error, or if this user only lacks permission to read the file.
      */
     private static @Nullable String findReadError(ConfigSources sources) {
         Problem found = ConfigLoader.local(sources, Configurations.variables()).unreadable();

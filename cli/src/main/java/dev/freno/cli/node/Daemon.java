@@ -45,7 +45,7 @@ final class Daemon {
         return run(err, (_, _) -> {});
     }
 
-    /** Like {@link #run(PrintWriter)}, and calls {@code onStart} as soon as the node serves HTTP. */
+    /** Runs the node like {@link #run(PrintWriter)}, and calls {@code onStart} as soon as the node serves HTTP. */
     int run(PrintWriter err, BiConsumer<FrenoServer, ConfigReload> onStart) {
         LOG.info("starting {}", BuildInfo.read());
         if (config.group() instanceof GroupSettings.Raft raft) {
@@ -67,7 +67,7 @@ final class Daemon {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            failed = true; // also by a bug or an error of the JVM: no supervisor may take that for a stop in order
+            failed = true; // also after a bug or a JVM error, which a supervisor must not take for a clean stop
         }
         return FAILED;
     }

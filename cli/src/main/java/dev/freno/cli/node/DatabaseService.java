@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * @param print prints a message for the user, on any thread
  */
 public record DatabaseService(NodeConfig node, ServedDatabase database, Consumer<String> print) {
-    /** Serves until the process is stopped. Returns the exit code if the node fails. */
+    /** Runs the node until the process is stopped. Returns the exit code if the node fails. */
     int run(boolean showsStack, PrintWriter err) {
         ConfigReload.Files source =
                 new ConfigReload.Files(List.of(), () -> new ConfigResult.Loaded(config(), List.of()));
@@ -66,7 +66,7 @@ public record DatabaseService(NodeConfig node, ServedDatabase database, Consumer
                 "Throttles and skipped hosts end with this process. To keep them: freno config init --database URL");
     }
 
-    /** The end of a check's URL, such as {@code mysql/shop}. */
+    /** Returns a store's type and name as they appear in the URL of a check, such as {@code mysql/shop}. */
     static String path(StoreKey store) {
         return store.type() + "/"
                 + URLEncoder.encode(store.name(), StandardCharsets.UTF_8).replace("+", "%20");

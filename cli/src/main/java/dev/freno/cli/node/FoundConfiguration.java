@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The file that {@code freno config init --database} writes. It never contains the password, but names a variable.
+ * Generates the configuration file of {@code freno config init --database}. The file never contains the password, but
+ * refers to an environment variable.
  *
  * @param environment the variables of this process
  */

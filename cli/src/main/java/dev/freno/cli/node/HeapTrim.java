@@ -57,7 +57,7 @@ final class HeapTrim {
     }
 
     /**
-     * Schedules the next full garbage collection for when the live data has grown by a quarter, and by at least 4 MB.
+     * Schedules the next full garbage collection for when the tenured generation has grown by a quarter, at least 4 MB.
      */
     private void updateUsageThreshold() {
         MemoryUsage collected = pool.getCollectionUsage();

@@ -36,8 +36,8 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
             List.of(Path.of("/etc/systemd/system/freno.service"), Path.of("/usr/lib/systemd/system/freno.service"));
 
     /**
-     * A shell script that prints each argument whose file test fails. The argument {@code r:/etc/x} runs
-     * {@code test -r /etc/x}.
+     * A shell script that tests file permissions, and prints each argument whose test fails. For example, the argument
+     * {@code r:/etc/x} runs {@code test -r /etc/x}.
      */
     private static final String TESTS = "for it; do test \"-${it%%:*}\" \"${it#*:}\" || echo \"$it\"; done";
 
@@ -233,7 +233,7 @@ record ServiceUser(UserPrincipal user, GroupPrincipal group) {
             }
             return true;
         } catch (UncheckedIOException e) {
-            return true; // a node at work removes files meanwhile
+            return true; // the running node deleted a file during the walk
         }
     }
 

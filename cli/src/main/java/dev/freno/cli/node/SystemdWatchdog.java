@@ -47,8 +47,9 @@ final class SystemdWatchdog {
         if (systemd.isEmpty()) {
             return Optional.empty();
         }
-        Epoll.ensureAvailability(); // Java itself has no datagrams between processes of a machine
-        InetSocketAddress node = new InetSocketAddress(host, port); // that of all interfaces leads to this machine, too
+        Epoll.ensureAvailability(); // the JDK has no Unix datagram sockets, so Netty's are used
+        // A connection to the wildcard address also reaches this machine.
+        InetSocketAddress node = new InetSocketAddress(host, port);
         String limit = environment.getOrDefault("WATCHDOG_USEC", "");
         Duration interval = limit.isEmpty() ? null : Duration.ofNanos(Long.parseLong(limit) * 1000 / 4);
         return Optional.of(
@@ -89,7 +90,7 @@ final class SystemdWatchdog {
             LOG.warn("this node does not answer its own request");
             return false;
         } catch (IOException e) {
-            return true; // it has closed the connection
+            return true; // the node closed the connection, so it is not hanging
         }
     }
 

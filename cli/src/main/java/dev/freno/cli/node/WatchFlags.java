@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
  * The flags with which {@code freno serve} and {@code freno config init} find a store from the address of its primary.
  */
 final class WatchFlags {
-    /** Below this threshold, freno cannot measure the lag of MySQL by position. */
+    /** The lowest lag threshold on MySQL, below which freno cannot measure the lag from replication positions. */
     private static final Duration LEAST_MYSQL_LAG = Duration.ofMillis(20);
 
     @Mixin
@@ -44,7 +44,7 @@ final class WatchFlags {
             description = "With --database: do not wait for the replica or replication slot of this name.")
     private List<String> ignored = List.of();
 
-    /** A database that freno has logged in to, and its store. */
+    /** The result of {@code --database}: the verified login, and the store with the discovered replicas. */
     record DiscoveredStore(Database database, ServedDatabase store) {}
 
     private record Options(Duration maxLag, List<InstanceKey> replicas, List<String> ignored) implements WatchOptions {
@@ -70,7 +70,7 @@ final class WatchFlags {
         return address.isGiven();
     }
 
-    /** Throws a {@link ParameterException} with this reason if the command line has one of the flags. */
+    /** Rejects the command line with this reason if it contains any of these flags. */
     static void refuse(CommandLine line, Stream<String> flags, String reason) {
         List<String> typed =
                 flags.filter(line.getParseResult()::hasMatchedOption).toList();
@@ -80,7 +80,7 @@ final class WatchFlags {
     }
 
     /**
-     * Logs in, and finds the replicas.
+     * Logs in to the primary of {@code --database}, and discovers its replicas.
      *
      * @throws ParameterException if the flags cannot be used
      * @throws IOException with a message for the user, if the server refuses the login or is no primary
@@ -97,7 +97,7 @@ final class WatchFlags {
             ReplicaFlag.passwordWarning(replicas, kind).ifPresent(line.getErr()::println);
             Database database = address.logInToMonitor(replicas);
             ServedDatabase store = ServedDatabase.find(database, new Options(maxLag, named, ignored));
-            var _ = store.store(); // fails if the database's name cannot be that of a store
+            var _ = store.store(); // throws if the database's name is not a valid store name
             return new DiscoveredStore(database, store);
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(line, String.valueOf(wrong.getMessage()), wrong);

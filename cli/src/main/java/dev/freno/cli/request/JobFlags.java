@@ -26,7 +26,9 @@ public final class JobFlags {
     @Option(names = "--low-priority", description = "Ask with low priority.")
     private boolean low;
 
-    /** Builds the request for the app and store of these flags, below a route such as {@code /check}. */
+    /**
+     * Builds the request for the app and the store of the command line, such as {@code /check/archiver/mysql/main1}.
+     */
     public NodeRequest target(String path) {
         return target(path, app, store).with("p", low ? "low" : null);
     }

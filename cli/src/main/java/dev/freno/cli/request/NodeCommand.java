@@ -107,7 +107,7 @@ public abstract class NodeCommand extends FrenoCommand {
         /** Prints additional output that needs a further request to the node. Does nothing by default. */
         protected void showMore(NodeClient node, PrintWriter out) throws NoAnswerException {}
 
-        /** Whether the answer contains the data that {@link #show} prints, and not just an error message. */
+        /** Whether the node's answer contains the requested data, and not just an error message. */
         protected boolean hasPrintableResult(NodeAnswer answer) {
             return answer.httpStatus() == 200;
         }

@@ -41,8 +41,8 @@ public record OwnNode(
     private static final List<String> USUAL = List.of("http://localhost:9777", "http://localhost:8087");
 
     /**
-     * The state directory relative to the service user's home, used without {@code RaftDataDir}. That home is root's
-     * state directory, so commands run by root also search this subdirectory.
+     * Where the installed service keeps its data without {@code RaftDataDir}, relative to the service's home. That home
+     * is {@code /var/lib/freno}, which is also root's state directory, so commands search this subdirectory too.
      */
     private static final String STATE_DIRECTORY_IN_HOME = ".local/state/freno";
 
@@ -134,7 +134,7 @@ public record OwnNode(
                 connection.setHostnameVerifier((name, session) -> true);
             };
         } catch (GeneralSecurityException | PemException e) {
-            return _ -> {}; // as with any other node: the JDK's authorities, or those of --ca-file
+            return _ -> {}; // fall back to the JDK's trusted CA certificates
         }
     }
 }

@@ -153,7 +153,7 @@ public final class ServerFlags {
             return inUrl == null ? null : basicAuthorization(inUrl);
         }
         String bearer = secret.strip();
-        if (!bearer.matches("[!-~]+")) { // Java would quote it in an error
+        if (!bearer.matches("[!-~]+")) { // the JDK's own error for an invalid header would print the token
             throw new IllegalArgumentException("the token contains blanks, control characters or letters beyond ASCII");
         }
         return "Bearer " + bearer;

@@ -27,7 +27,7 @@ public final class Terminal implements AutoCloseable {
     private List<String> drawn = List.of();
 
     /**
-     * Wraps an output stream.
+     * Wraps an output stream, with or without redrawing and colours.
      *
      * @param window supplies the window's size, or empty if the size is unknown
      */
@@ -51,7 +51,8 @@ public final class Terminal implements AutoCloseable {
         Terminal terminal = new Terminal(
                 System.out, live, environment.getOrDefault("NO_COLOR", "").isEmpty(), WindowSize::now);
         if (live) {
-            Runtime.getRuntime().addShutdownHook(new Thread(terminal::restoreCursor)); // also after Ctrl-C
+            // The hook also runs after Ctrl-C.
+            Runtime.getRuntime().addShutdownHook(new Thread(terminal::restoreCursor));
         }
         return terminal;
     }
@@ -76,14 +77,14 @@ public final class Terminal implements AutoCloseable {
         return coloured ? colour.on(text) : text;
     }
 
-    /** Erases the frame that {@link #redraw} drew, and prints a permanent line. */
+    /** Erases the progress display, and prints a line that stays on the screen. */
     public void say(String line) {
         erase();
         out.println(sanitizeKeepingColours(line));
         out.flush();
     }
 
-    /** Replaces the previous frame with these lines. If the window is too short, the first lines are omitted. */
+    /** Replaces the progress display with these lines. If the window is too short, the first lines are omitted. */
     public void redraw(List<String> lines) {
         if (!live) {
             return;
@@ -108,8 +109,8 @@ public final class Terminal implements AutoCloseable {
     }
 
     /**
-     * Returns the escape sequence that moves the cursor to the top of the frame, allowing for lines rewrapped after a
-     * resize.
+     * Returns the escape sequence that moves the cursor to the first line of the progress display, allowing for lines
+     * that the terminal has rewrapped after a resize.
      */
     private String cursorToFrameTop(WindowSize size) {
         int rows = drawn.stream()
@@ -118,7 +119,7 @@ public final class Terminal implements AutoCloseable {
         return rows == 0 ? "" : "\r\u001b[" + Math.min(rows, size.rows() - 1) + "A";
     }
 
-    /** Sanitizes a line with {@link PlainText}, but keeps the colour codes that {@link #paint} added. */
+    /** Removes terminal control characters from a line, but keeps the colour codes that {@link #paint} added. */
     private static String sanitizeKeepingColours(String line) {
         StringBuilder plain = new StringBuilder();
         Matcher colour = Colour.CODE.matcher(line);
@@ -154,13 +155,15 @@ public final class Terminal implements AutoCloseable {
         return cut.append(line, from, Math.min(line.length(), from + left)).toString();
     }
 
-    /** Shows the cursor again at exit. The last frame stays visible, and the shell prompt starts on a new line. */
+    /**
+     * Shows the cursor again at exit. The progress display stays visible, and the shell prompt starts on a new line.
+     */
     private void restoreCursor() {
         out.print(drawn.isEmpty() ? SHOW_CURSOR : SHOW_CURSOR + '\n');
         out.flush();
     }
 
-    /** Erases the last frame that {@link #redraw} drew. */
+    /** Erases the progress display from the terminal. The output stream stays open. */
     @Override
     public void close() {
         erase();

@@ -12,7 +12,7 @@ import java.util.Optional;
  * The size of a terminal's window.
  *
  * @param columns how many characters fit on a line
- * @param rows how many lines it shows
+ * @param rows how many lines the window shows
  */
 public record WindowSize(int columns, int rows) {
     /** The traditional terminal size, assumed if the output is not a terminal. */

@@ -33,11 +33,11 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
         /** {@code SHOW REPLICAS} has returned the replicas, possibly none. */
         LISTED,
         /**
-         * MariaDB's {@code Slaves_connected} is 0. Any account may read that variable, so the privilege to list
-         * replicas is untested.
+         * MariaDB's {@code Slaves_connected} is 0, so freno did not run {@code SHOW SLAVE HOSTS}. Whether the account
+         * may list replicas is still unknown.
          */
         NONE_CONNECTED,
-        /** The server has replicas that freno cannot list. */
+        /** The server has replicas or group replication peers, but freno cannot list them. */
         REFUSED,
         /** The account may not list the replicas, and MySQL does not report whether there are any. */
         MAYBE_REPLICAS
@@ -77,7 +77,7 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
                 try {
                     addresses.add(new InstanceKey(candidate, port));
                 } catch (IllegalArgumentException noHostName) {
-                    // report_host can be any text. The replica then counts as one whose address is unknown.
+                    // report_host can be any text. If it is no valid host name, the replica's address stays unknown.
                 }
             }
             return addresses;

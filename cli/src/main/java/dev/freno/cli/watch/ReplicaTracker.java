@@ -37,16 +37,19 @@ final class ReplicaTracker implements AutoCloseable {
     /** The tracked servers: first the primary of {@code --database}, then the replicas in order of discovery. */
     private final Map<InstanceKey, TrackedServer> servers = new LinkedHashMap<>();
 
-    /** The listed replicas that freno has not logged in to, by {@code server_id}. */
+    /** The replicas that {@code SHOW REPLICAS} lists but that freno cannot watch, by {@code server_id}. */
     private final Map<String, UnwatchableReplica> unwatchable = new TreeMap<>();
 
-    /** When to look again for a listed replica that does not answer at a known address, by {@code server_id}. */
+    /**
+     * The backoff timers of the searches for replicas that are unreachable at all known addresses, by {@code
+     * server_id}.
+     */
     private final Map<String, RetryTimer> searches = new HashMap<>();
 
-    /** Why the replicas of a server cannot be listed, as a sentence, by the server's address. */
+    /** The error message for each server whose replicas cannot be listed, by the server's address. */
     private final Map<InstanceKey, String> listingProblems = new TreeMap<>();
 
-    /** The replicas that were writable and had no replication source when they last answered. */
+    /** The replicas that were promoted: at their last poll, they were writable and had no replication source. */
     private final Set<InstanceKey> promoted = new HashSet<>();
 
     private boolean isPrimaryRecognizable;
@@ -90,7 +93,7 @@ final class ReplicaTracker implements AutoCloseable {
         return latest;
     }
 
-    /** Lists the replicas of each server once, and logs in to those that are new. */
+    /** Runs {@code SHOW REPLICAS} once on each tracked server, and logs in to any new replica. */
     DiscoveredReplicas refresh() {
         Map<TrackedServer, ReplicaListing> listings = new LinkedHashMap<>();
         Set<String> answeringIds = new HashSet<>();
@@ -101,7 +104,7 @@ final class ReplicaTracker implements AutoCloseable {
                     answeringIds.add(server.serverId());
                 }
             } catch (SQLException failed) {
-                server.reconnectLater(); // the node reports this server, because it probes the server too
+                server.reconnectLater(); // print no warning, because the node's own probes report an unreachable server
             }
         }
         unwatchable.keySet().removeAll(answeringIds);
@@ -121,7 +124,8 @@ final class ReplicaTracker implements AutoCloseable {
         ReplicaListing listing = ReplicaListing.read(database, connection);
         boolean isPrimary = server == primary;
         String galera = isPrimary ? findGaleraProblem(connection) : "";
-        // A replica can have an account with fewer rights, and seldom has replicas of its own.
+        // If MySQL denies SHOW REPLICAS, that blocks jobs only on the primary. A replica may use an account with fewer
+        // privileges, and seldom has replicas of its own.
         boolean isRefused =
                 listing.outcome() == Outcome.REFUSED || (isPrimary && listing.outcome() == Outcome.MAYBE_REPLICAS);
         if (isRefused || !galera.isEmpty()) {
@@ -129,8 +133,8 @@ final class ReplicaTracker implements AutoCloseable {
             server.reconnectLater();
             return new ReplicaListing(Outcome.REFUSED, List.of(), listing.problem());
         }
-        // Only a successful listing clears the problem: replicas that could not be listed may merely have disconnected,
-        // and must keep jobs waiting.
+        // Only a successful SHOW REPLICAS clears an earlier listing error. If no replica is connected now, the replicas
+        // that could not be listed may merely have disconnected, and jobs must keep waiting for them.
         if (listing.outcome() == Outcome.LISTED) {
             listingProblems.remove(server.address());
         }
@@ -141,8 +145,9 @@ final class ReplicaTracker implements AutoCloseable {
 
     private void readRole(TrackedServer server, Connection connection) throws SQLException {
         if (server == primary) {
-            // The right to read the replication status can be granted later. Once the node can recognize the primary,
-            // the node follows failovers, so this must not change when the old primary becomes a replica.
+            // Test again on each new session, because the privilege to read the replication status can be granted
+            // later. Never reset the flag: the node must keep following failovers when the old primary becomes a
+            // replica.
             isPrimaryRecognizable = isPrimaryRecognizable
                     || (server.isNewSession() && ServerRoles.isRecognizableAsPrimary(connection, options));
         } else if (ServerRoles.isWritableWithoutSource(connection)) {
@@ -152,7 +157,10 @@ final class ReplicaTracker implements AutoCloseable {
         }
     }
 
-    /** The other nodes of a Galera cluster are no replicas, but fall behind as replicas do. */
+    /**
+     * Returns an error text if the server is in a Galera cluster, whose other nodes can lag but are not listed as
+     * replicas.
+     */
     private static String findGaleraProblem(Connection connection) throws SQLException {
         String nodes = Database.value(connection, "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_size'");
         return nodes.matches("0?|1")
@@ -161,7 +169,10 @@ final class ReplicaTracker implements AutoCloseable {
                         + " nodes: list them in a configuration file instead of --database";
     }
 
-    /** Looks for the address of each listed replica that has not answered in this round. */
+    /**
+     * Searches for the address of each replica that {@code SHOW REPLICAS} lists but that freno has not reached in this
+     * poll.
+     */
     private void searchUnanswered(TrackedServer source, ReplicaListing listing, Set<String> answeringIds)
             throws SQLException {
         List<Entry> unanswered = listing.replicas().stream()
@@ -191,7 +202,8 @@ final class ReplicaTracker implements AutoCloseable {
                 }
             }
         }
-        // freno does not log in to an ignored address, so it can only count: each such address explains one replica.
+        // freno does not log in to an address in --ignore, and so cannot read its server_id. Assume that each ignored
+        // address belongs to one of the replicas that were not found.
         if (perhapsIgnored.size() <= ignoredAddresses.size()) {
             perhapsIgnored.forEach(notFound::remove);
             perhapsIgnored.forEach(replica -> unwatchable.remove(replica.serverId()));
@@ -202,7 +214,7 @@ final class ReplicaTracker implements AutoCloseable {
                 failure,
                 (earlier, latest) -> new UnwatchableReplica(earlier.name(), latest.reason())));
         if (!notFound.isEmpty()) {
-            source.close(); // so that the next search has the rights that were granted meanwhile
+            source.close(); // reconnect for the next search, because a global GRANT only affects new sessions
         }
     }
 
@@ -211,8 +223,8 @@ final class ReplicaTracker implements AutoCloseable {
     }
 
     /**
-     * Tries each candidate address, and tracks the replica at the one with its {@code server_id}. Returns null, or the
-     * reason for failure.
+     * Logs in to each possible address of a replica, and tracks the address that has the replica's {@code server_id}.
+     * Returns null on success, or else the reason why the replica cannot be watched.
      */
     private @Nullable UnwatchableReplica searchReplica(Entry replica, List<InstanceKey> candidates, Connection source)
             throws SQLException {
@@ -271,7 +283,8 @@ final class ReplicaTracker implements AutoCloseable {
     private DiscoveredReplicas snapshot() {
         Map<InstanceKey, String> reasons = new TreeMap<>();
         unwatchable.forEach((serverId, replica) -> {
-            // This replica's name is a guessed address, which may have turned out to belong to another replica.
+            // An unwatchable replica is named by a guessed address. If that address is another replica's, use its
+            // server_id.
             boolean isTaken = servers.containsKey(replica.name()) || reasons.containsKey(replica.name());
             reasons.put(isTaken ? placeholder(Entry.placeholder(serverId)) : replica.name(), replica.reason());
         });

@@ -35,18 +35,19 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
               AND pid IN (SELECT pid FROM pg_stat_activity WHERE datid IS NULL)
             """;
 
-    /** Returns a result in which freno can watch every replica. */
+    /** Creates a list of replicas all of which freno can watch. */
     public static Replicas watched(List<String> names, List<InstanceKey> logins) {
         return new Replicas(Set.of(), names, logins, "");
     }
 
-    /** Returns a result for a primary whose replicas cannot be listed, with the reason. */
+    /** Creates an empty list for a primary whose replicas cannot be listed, with the reason for the user. */
     public static Replicas missing(String why) {
         return new Replicas(Set.of("unknown"), List.of(), List.of(), why);
     }
 
     /**
-     * Returns the replicas that the options name, or else finds all replicas of the primary. Leaves out ignored ones.
+     * Returns the replicas that {@code --replica} names, or else discovers the primary's. Omits those in {@code
+     * --ignore}.
      */
     public static Replicas of(Database database, Connection primary, WatchOptions options) throws SQLException {
         List<InstanceKey> named = options.replicas();
@@ -73,7 +74,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                 missing);
     }
 
-    /** Whether the names contain this server, with or without its port. */
+    /** Whether a list of host names contains this server, with or without its port. */
     static boolean isNamed(InstanceKey server, List<String> names) {
         return names.contains(server.toString()) || names.contains(server.host());
     }
@@ -90,7 +91,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
 
     private static Replicas findStandbys(Connection primary) throws SQLException {
         List<Map<String, String>> standbys = Sql.rows(primary, STANDBYS);
-        // Grants must go to current_user, which differs from the login role after SET ROLE.
+        // The suggested GRANT must name current_user, which differs from the login role after SET ROLE.
         String role = Sql.text(primary, "SELECT quote_ident(current_user)");
         return standbys.stream()
                         .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())
@@ -99,7 +100,10 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                 : watched(standbys.stream().map(Replicas::name).toList(), List.of());
     }
 
-    /** Names a standby as checks do, so that {@code --ignore} takes the name that a refusal shows. */
+    /**
+     * Returns the name of a standby in {@code pg_stat_replication}. Refused checks show the same name, so users can
+     * copy it to {@code --ignore}.
+     */
     public static String name(Map<String, String> standby) {
         String address = standby.getOrDefault("address", "");
         return PostgresKind.standby(standby.getOrDefault("application_name", ""), address.isEmpty() ? null : address)
@@ -162,7 +166,8 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
                 || (failures.isEmpty() && foundIds.size() + ignoredAddresses >= listedIds.size());
         String missing = "has " + counted(listedIds.size()) + ", and freno cannot log in to "
                 + (failures.isEmpty() ? "all of them" : String.join(" and ", failures));
-        // The reached replicas are returned in any case, so that a job notices a new one while another one is down.
+        // Return the reachable replicas even if some are not, so that a job notices a new replica while another is
+        // down.
         return new Replicas(
                 listedIds, reached.stream().map(InstanceKey::toString).toList(), reached, isComplete ? "" : missing);
     }

@@ -33,8 +33,8 @@ public final class ServedDatabase implements AutoCloseable {
     private static final Duration LISTING_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * How often the store is compared with the discovered and skipped hosts. This runs on its own thread, because
-     * listing replicas can block for seconds.
+     * How often the store's configuration is updated from the discovered replicas and the skipped hosts. The update has
+     * its own thread, because listing replicas can block for seconds.
      */
     private static final Duration CHANGE_INTERVAL = Duration.ofMillis(100);
 
@@ -82,9 +82,9 @@ public final class ServedDatabase implements AutoCloseable {
     }
 
     /**
-     * Finds the replicas of a database.
+     * Verifies that the database is a primary, and discovers its replicas.
      *
-     * @throws IOException with a message for the user, if the address is not that of a primary or cannot be asked
+     * @throws IOException with a message for the user, if the server is no primary or a query fails
      */
     public static ServedDatabase find(Database database, WatchOptions options) throws IOException {
         try {
@@ -123,9 +123,9 @@ public final class ServedDatabase implements AutoCloseable {
     }
 
     /**
-     * Returns the store with the replicas that are known now.
+     * Returns the store's configuration with the replicas that have been discovered so far.
      *
-     * @throws IllegalArgumentException if the database's name cannot be that of a store
+     * @throws IllegalArgumentException if the database's name is not a valid store name
      */
     public StoreConfig store() {
         StoreHosts hosts = served;
@@ -144,10 +144,10 @@ public final class ServedDatabase implements AutoCloseable {
     }
 
     /**
-     * Returns the value of {@code Stores} for a configuration file.
+     * Returns the JSON value of the key {@code Stores} for a generated configuration file.
      *
-     * @param login the keys of the account, such as {@code User}
-     * @param indent what each line but the first begins with
+     * @param login the configuration keys of the account, such as {@code User}
+     * @param indent the indentation of all lines but the first
      */
     public String toJson(Map<String, Object> login, String indent) {
         StoreHosts hosts = served;
@@ -168,7 +168,7 @@ public final class ServedDatabase implements AutoCloseable {
                     ? definition.withMetric("standbys", "MetricQuery", "standbys-until-skipped")
                     : definition;
         }
-        // The node follows a failover only if it detects the primary itself, which needs a replica that it can probe.
+        // If possible, let the node detect the primary, so that it follows a failover. That needs a replica to probe.
         return replicas.isPrimaryRecognizable() && !replicas.replicas().isEmpty()
                 ? definition
                 : definition.withFixedPrimary();
@@ -179,12 +179,12 @@ public final class ServedDatabase implements AutoCloseable {
                 .toList();
     }
 
-    /** For example: shop on db1 (MariaDB 11.4). */
+    /** Describes the database for the user, as in "shop on db1 (MariaDB 11.4)". */
     public String title() {
         return title;
     }
 
-    /** A sentence that names the watched replicas and the limit of their lag. */
+    /** Returns a sentence for the user that names the watched replicas and the lag threshold. */
     public String describeReplicas() {
         List<String> names = tracker == null
                 ? atStart.names()
@@ -200,7 +200,7 @@ public final class ServedDatabase implements AutoCloseable {
                 + (isMySql() ? ", limit " + StoreDefinition.MAX_THREADS_RUNNING + " running threads" : "");
     }
 
-    /** Why replicas cannot be watched, and what to do about it. Empty if all can be watched. */
+    /** Returns an error message with a remedy for the replicas that cannot be watched; empty if all can be watched. */
     public List<String> problems() {
         return atStart.missing().isEmpty()
                 ? List.copyOf(found.unwatchable().values())
@@ -224,7 +224,7 @@ public final class ServedDatabase implements AutoCloseable {
     }
 
     /**
-     * Keeps the store up to date until {@link #close}.
+     * Starts the threads that add new replicas to the store. They run until {@link #close}.
      *
      * @param isSkipped whether an operator has skipped a host
      * @param reload makes the node call {@link #store} again

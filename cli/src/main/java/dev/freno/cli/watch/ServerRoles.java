@@ -65,9 +65,8 @@ public final class ServerRoles {
     }
 
     /**
-     * Whether a node can find out by itself that this MySQL or MariaDB server is the primary. It cannot if the account
-     * may not read the replication status, or if the server replicates from another primary that {@code --ignore}
-     * names.
+     * Whether a node can detect that this MySQL or MariaDB server is the primary. Detection fails if the account may
+     * not read the replication status, or if the server replicates from another primary that {@code --ignore} names.
      */
     static boolean isRecognizableAsPrimary(Connection connection, WatchOptions options) throws SQLException {
         List<ReplicationSource> sources = readReplicationSources(connection);

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds the configuration of the one store of a database, either for a node in this process or as text for a file.
- * Both come from the same keys, so a file behaves like the command that wrote it. Not thread-safe.
+ * Builds the store configuration for {@code --database}, either for a node in this process or as JSON for {@code freno
+ * config init}. Both use the same configuration keys, so the file behaves like the command. Not thread-safe.
  */
 public final class StoreDefinition {
     /**
@@ -32,7 +32,10 @@ public final class StoreDefinition {
     private final Map<String, Object> metrics = new LinkedHashMap<>();
     private final List<InstanceKey> hosts;
 
-    /** Begins a store with this name and these hosts, and with the default metrics of its kind. */
+    /**
+     * Starts a store configuration with this name and these hosts. Unless metrics are added, the store has the default
+     * ones.
+     */
     public StoreDefinition(Database database, String name, List<InstanceKey> hosts, WatchOptions options) {
         this.database = database;
         this.name = name;
@@ -44,19 +47,24 @@ public final class StoreDefinition {
         cluster.put("ThrottleThreshold", options.maxLagSeconds());
     }
 
-    /** Fixes the database's address as the primary of a MySQL store, instead of letting the node find the primary. */
+    /**
+     * Sets the key {@code Primary} of a MySQL store to the database's address, so that the node does not detect the
+     * primary.
+     */
     public StoreDefinition withFixedPrimary() {
         cluster.put("Primary", database.url().server().toString());
         return this;
     }
 
-    /** Adds a built-in metric with its defaults. */
+    /** Adds a built-in metric, such as {@code lag}, to the store with its default settings. */
     public StoreDefinition withMetric(String metric) {
         metrics.put(metric, Map.of());
         return this;
     }
 
-    /** Adds a metric, or changes it, by setting one of its keys. */
+    /**
+     * Sets one configuration key of a metric, such as its {@code ThrottleThreshold}, and adds the metric if it is new.
+     */
     public StoreDefinition withMetric(String metric, String key, Object value) {
         Map<Object, Object> keys = new LinkedHashMap<>((Map<?, ?>) metrics.getOrDefault(metric, Map.of()));
         keys.put(key, value);
@@ -74,7 +82,7 @@ public final class StoreDefinition {
                 .withMetric("load", "Watch", options.ignored().contains("load"));
     }
 
-    /** Makes the load the only metric, in the form that the manual shows for a MySQL server without replicas. */
+    /** Makes {@code Threads_running} the store's only metric, for a MySQL server without replicas. */
     StoreDefinition withLoadInsteadOfLag() {
         cluster.put("MetricQuery", "threads-running");
         cluster.put("ThrottleThreshold", MAX_THREADS_RUNNING);
@@ -82,9 +90,9 @@ public final class StoreDefinition {
     }
 
     /**
-     * Returns the store for a node in this process, which logs in as the command does.
+     * Returns the store configuration for a node in this process, which uses the command's own database login.
      *
-     * @throws IllegalArgumentException if the name cannot be that of a store
+     * @throws IllegalArgumentException if the name is not a valid store name
      */
     public StoreConfig toStore() {
         String stores = toJson(Map.of("User", database.url().user()), "");
@@ -93,10 +101,10 @@ public final class StoreDefinition {
     }
 
     /**
-     * Returns the value of the key {@code Stores}.
+     * Returns the JSON value of the configuration key {@code Stores}.
      *
-     * @param login the keys of the account, such as {@code User}
-     * @param indent what each line but the first begins with
+     * @param login the configuration keys of the account, such as {@code User}
+     * @param indent the indentation of all lines but the first
      */
     String toJson(Map<String, Object> login, String indent) {
         Map<String, Object> keys = new LinkedHashMap<>(cluster);
@@ -116,7 +124,10 @@ public final class StoreDefinition {
         return render(Map.of(database.url().kind().section, section), indent);
     }
 
-    /** On PostgreSQL, {@code --ignore cdc} means the slot or the standby of that name, too. */
+    /**
+     * Returns the {@code IgnoreHosts} patterns for a value of {@code --ignore}. On PostgreSQL, {@code --ignore cdc}
+     * also matches the replication slot and the standby of that name.
+     */
     private Stream<String> toIgnorePatterns(String ignored) {
         return database.url().kind() == DatabaseUrl.Kind.POSTGRESQL
                 ? Stream.of("=" + ignored, "=slot." + ignored, "=standby." + ignored)

@@ -30,18 +30,18 @@ final class TrackedServer implements AutoCloseable {
     }
 
     /**
-     * The {@code server_id} at the last login. It changes if the address is a DNS name that moves to another server.
+     * Returns the {@code server_id} at the last login, which changes if the server's DNS name moves to another machine.
      */
     String serverId() {
         return serverId;
     }
 
-    /** Whether the server has a connection, or the pause after its last failure is over. */
+    /** Whether the server may be polled now: its connection is open, or the backoff after its last failure is over. */
     boolean isDue() {
         return connection != null || retry.isDue();
     }
 
-    /** Returns the open connection, or opens one. */
+    /** Returns the connection to this server, and opens a new one if the last one was closed. */
     Connection connection() throws SQLException {
         Connection open = connection;
         if (open == null) {
@@ -54,7 +54,9 @@ final class TrackedServer implements AutoCloseable {
         return open;
     }
 
-    /** Whether the connection was opened after the last {@link #recordSuccess}, so that its privileges can be new. */
+    /**
+     * Whether the connection was opened after the last successful poll, so that the account may have new privileges.
+     */
     boolean isNewSession() {
         return isNewSession;
     }
@@ -65,7 +67,8 @@ final class TrackedServer implements AutoCloseable {
     }
 
     /**
-     * Closes the connection, and opens the next one after a pause. A global {@code GRANT} affects only new sessions.
+     * Closes the connection, and delays the next login. Also used after a permission error, because a global {@code
+     * GRANT} affects only new sessions.
      */
     void reconnectLater() {
         close();

@@ -12,17 +12,17 @@ public interface WatchOptions {
     /** The replicas that {@code --replica} names. If there are none, freno finds the replicas itself. */
     List<InstanceKey> replicas();
 
-    /** Whether no replica is watched at all. */
+    /** Whether {@code --ignore-replicas} is set, so that no replica is watched. */
     boolean ignoresReplicas();
 
-    /** The names of replicas and replication slots that must not hold jobs, such as {@code slot.cdc}. */
+    /** The names of the replicas and replication slots for which jobs do not wait, such as {@code slot.cdc}. */
     List<String> ignored();
 
     default double maxLagSeconds() {
         return maxLag().toMillis() / 1e3;
     }
 
-    /** Whether {@link #ignored} names this server, with or without its port. */
+    /** Whether {@code --ignore} names this server, with or without its port. */
     default boolean ignores(InstanceKey server) {
         return Replicas.isNamed(server, ignored());
     }

@@ -77,7 +77,7 @@ public record Change(
      *
      * @param schema PostgreSQL's {@code current_schema()}; empty for other databases
      */
-    String name(String schema) {
+    String checkpointName(String schema) {
         return name.isEmpty()
                 ? "freno change " + digest(schema + "\n" + table() + "\n" + String.join("\n", task.text()))
                 : name;
@@ -88,9 +88,9 @@ public record Change(
      *
      * @param identity the text that distinguishes the job, from {@link dev.freno.client.change.script.Script.Job}
      */
-    String name(String schema, String identity) {
+    String checkpointName(String schema, String identity) {
         if (identity.isEmpty()) {
-            return name(schema);
+            return checkpointName(schema);
         }
         String prefix = name.isEmpty() ? "freno change" : name.substring(0, Math.min(name.length(), LONGEST_PREFIX));
         return prefix + " " + digest(schema + "\n" + name + "\n" + identity);

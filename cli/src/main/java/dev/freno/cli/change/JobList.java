@@ -85,7 +85,7 @@ final class JobList {
         if (script.jobs().size() > 1) {
             run.view().say("Job " + begun + " of " + script.jobs().size() + ": " + job.sql());
         }
-        String name = schema == null ? null : change.name(schema, job.identity());
+        String name = schema == null ? null : change.checkpointName(schema, job.identity());
         Sessions sessions = retrying(run, () -> scriptRun.begin(name, run.sessions()));
         return new Job(change.with(job.task()), sessions, name);
     }

@@ -41,7 +41,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
     }
 
     /** Creates an empty list for a primary whose replicas cannot be listed, with the reason for the user. */
-    public static Replicas missing(String why) {
+    public static Replicas unlistable(String why) {
         return new Replicas(Set.of("unknown"), List.of(), List.of(), why);
     }
 
@@ -95,7 +95,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
         String role = Sql.text(primary, "SELECT quote_ident(current_user)");
         return standbys.stream()
                         .anyMatch(standby -> standby.getOrDefault("state", "").isEmpty())
-                ? missing("has " + counted(standbys.size()) + ", and '" + role
+                ? unlistable("has " + counted(standbys.size()) + ", and '" + role
                         + "' may not see how far behind they are: GRANT pg_monitor TO " + role)
                 : watched(standbys.stream().map(Replicas::name).toList(), List.of());
     }
@@ -114,7 +114,7 @@ public record Replicas(Set<String> connected, List<String> names, List<InstanceK
             throws SQLException {
         ReplicaListing listing = ReplicaListing.read(database, primary);
         if (!listing.problem().isEmpty()) {
-            return missing(listing.problem());
+            return unlistable(listing.problem());
         }
         Set<String> listedIds = new LinkedHashSet<>();
         Set<InstanceKey> addresses = new LinkedHashSet<>();

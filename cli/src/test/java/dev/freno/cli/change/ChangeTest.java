@@ -19,14 +19,14 @@ class ChangeTest {
     @Test
     void name_ofAJobOfAScript_dependsOnTheScriptAndOnTheGivenName() {
         Change change = change(new Task.Statements(null, List.of("DELETE FROM t WHERE a = @a")), "nightly");
-        assertThat(change.name("", "")).isEqualTo("nightly");
-        assertThat(change.name("", "SET @a = 1"))
+        assertThat(change.checkpointName("", "")).isEqualTo("nightly");
+        assertThat(change.checkpointName("", "SET @a = 1"))
                 .startsWith("nightly ")
-                .isNotIn(change.name("", "SET @a = 2"), change.name("other", "SET @a = 1"));
+                .isNotIn(change.checkpointName("", "SET @a = 2"), change.checkpointName("other", "SET @a = 1"));
     }
 
     private static String name(Task task) {
-        return change(task, "").name("");
+        return change(task, "").checkpointName("");
     }
 
     private static Change change(Task task, String name) {

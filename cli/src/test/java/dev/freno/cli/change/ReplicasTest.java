@@ -32,7 +32,7 @@ class ReplicasTest {
         Replicas joined =
                 Replicas.reached(Set.of("2", "3", "4"), 0, Map.of(DB2, "2", DB3, "3"), List.of("db4 (refused)"));
         assertThat(joined.hasUnwatchedSince(before)).isTrue();
-        Replicas unlisted = Replicas.missing("has a replica, and 'job' may not ask which");
+        Replicas unlisted = Replicas.unlistable("has a replica, and 'job' may not ask which");
         assertThat(unlisted.hasUnwatchedSince(Replicas.watched(List.of(), List.of())))
                 .isTrue();
         Replicas down = Replicas.reached(Set.of("2", "3"), 0, Map.of(DB2, "2"), List.of("db3 (refused)"));

@@ -5,6 +5,7 @@ import dev.freno.cli.request.NodeClient.NodeAnswer;
 import dev.freno.cli.request.NodeCommand.Request;
 import dev.freno.cli.request.NodeRequest;
 import dev.freno.server.net.Fields;
+import dev.freno.server.responses.CheckResponse;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,11 +31,11 @@ public final class CheckCommand extends Request {
 
     @Override
     protected boolean hasPrintableResult(NodeAnswer answer) {
-        return answer.fields().has("Reason");
+        return CheckResponse.read(answer.fields()).reason() != null;
     }
 
     @Override
     protected void show(Fields answer, PrintWriter out) {
-        out.println(job.describeAnswer(answer));
+        out.println(job.describeAnswer(CheckResponse.read(answer)));
     }
 }

@@ -6,8 +6,9 @@ import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeClient.NodeAnswer;
 import dev.freno.cli.request.NodeCommand;
 import dev.freno.cli.request.NodeRequest;
+import dev.freno.cli.terminal.Words;
 import dev.freno.server.config.PlainText;
-import dev.freno.server.net.Fields;
+import dev.freno.server.responses.CheckResponse;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
@@ -46,17 +47,18 @@ abstract class JobCommand extends NodeCommand {
         try {
             NodeRequest target = job.target("/check").with("wait", wait.isZero() ? null : wait.toMillis() + "ms");
             NodeAnswer answer = node.ask("GET", target.toString(), wait);
-            Fields fields = answer.fields();
+            CheckResponse check = CheckResponse.read(answer.fields());
+            String reason = Words.orEmpty(check.reason());
             if (answer.status() == HttpURLConnection.HTTP_NOT_FOUND) {
                 node.switchToNextNode(); // this node may have lost its leader
             }
-            boolean isWrong = exitCodeFor(answer) == MISUSED || WRONG_NAME.contains(fields.text("Reason"));
+            boolean isWrong = exitCodeFor(answer) == MISUSED || WRONG_NAME.contains(reason);
             wasCheckAccepted |= answer.isOk()
-                    || (!isWrong && answer.status() != HttpURLConnection.HTTP_NOT_FOUND && fields.has("Reason"));
+                    || (!isWrong && answer.status() != HttpURLConnection.HTTP_NOT_FOUND && check.reason() != null);
             isPermanentFailure = isWrong && !wasCheckAccepted;
             tell(
-                    answer.isOk() ? "" : fields.text("Reason") + fields.text("Message"),
-                    fields.has("Reason") ? PlainText.line(job.describeAnswer(fields)) : describeRefusal(answer));
+                    answer.isOk() ? "" : reason + check.message(),
+                    check.reason() != null ? PlainText.line(job.describeAnswer(check)) : describeRefusal(answer));
             return exitCodeFor(answer);
         } catch (NoAnswerException e) {
             isPermanentFailure = false;

@@ -8,8 +8,8 @@ import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.Terminal;
 import dev.freno.cli.terminal.Words;
 import dev.freno.core.rules.AppName;
-import dev.freno.server.net.Fields;
 import dev.freno.server.net.JsonWriter;
+import dev.freno.server.responses.ConsensusStatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,17 +78,17 @@ public final class CompareCommand extends NodeCommand {
     @Override
     protected int run(NodeClient node) throws IOException, InterruptedException {
         NodeClient other = otherNode("--with", with);
-        Fields group = groupOf(other, "--with");
-        boolean isOriginal = RulePlan.isOriginal(group);
-        if (isOriginal && !group.text("State").equals("Leader")) {
-            String leader = group.text("Leader");
+        ConsensusStatusResponse group = fetchConsensusStatus(other, "--with");
+        boolean isOriginal = group.isFromOriginalFreno();
+        if (isOriginal && !group.state().equals("Leader")) {
+            String leader = group.leader();
             return failed(
                     MISUSED,
                     ServerFlags.withoutLogin(with) + " does not lead its group, and refuses all checks for that. "
                             + (leader.isEmpty() ? "Nobody leads it now" : leader + " leads it"));
         }
-        List<ListedRule> there = ListedRule.of(other, isOriginal);
-        List<ListedRule> here = ListedRule.of(node, false);
+        List<ListedRule> there = ListedRule.fetchAll(other, isOriginal);
+        List<ListedRule> here = ListedRule.fetchAll(node, false);
         List<ListedRule> rules = new ArrayList<>(here);
         rules.addAll(there);
         List<Comparison> comparisons = planComparisons(node, other, rules);

@@ -2,7 +2,7 @@ package dev.freno.cli.migration;
 
 import dev.freno.cli.request.JobFlags;
 import dev.freno.cli.request.NodeClient;
-import dev.freno.server.net.Fields;
+import dev.freno.server.responses.CheckResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -41,12 +41,12 @@ final class Comparison {
         private static ComparedAnswer of(NodeClient node, String target) {
             try {
                 NodeClient.NodeAnswer answer = node.get(target);
-                Fields fields = answer.fields();
-                Double value = fields.number("Value");
-                Double threshold = fields.number("Threshold");
+                CheckResponse check = CheckResponse.read(answer.fields());
+                Double value = check.value();
+                Double threshold = check.threshold();
                 boolean isMeasured = answer.status() == 200 || answer.status() == 429;
                 Level level = isMeasured && value != null && threshold != null ? new Level(value, threshold) : null;
-                return new ComparedAnswer(answer.status(), level, fields.text("Message"), fields.text("Rule"));
+                return new ComparedAnswer(answer.status(), level, check.message(), check.rule());
             } catch (NodeClient.NoAnswerException e) {
                 return NONE;
             }

@@ -39,16 +39,15 @@ public final class ImportRulesCommand extends NodeCommand {
     @Override
     protected int run(NodeClient node) throws IOException {
         NodeClient other = otherNode("--from", from);
-        boolean isOriginal = RulePlan.isOriginal(groupOf(other, "--from"));
+        boolean isOriginal = fetchConsensusStatus(other, "--from").isFromOriginalFreno();
         RulePlan plan = new RulePlan(isOriginal, replaces, Instant.now().toEpochMilli());
-        List<Step> steps = plan.steps(ListedRule.of(other, isOriginal), ListedRule.of(node, false));
+        List<Step> steps = plan.steps(ListedRule.fetchAll(other, isOriginal), ListedRule.fetchAll(node, false));
         for (ListIterator<Step> each = steps.listIterator(); each.hasNext() && !isDryRun; ) {
             Step step = each.next();
             if (step.outcome() == ImportOutcome.TAKEN) {
                 NodeClient.NodeAnswer answer = node.ask("POST", buildRequest(step), Duration.ZERO);
                 if (!answer.isOk()) {
-                    each.set(new Step(
-                            step.rule(), ImportOutcome.REFUSED, answer.fields().text("Message")));
+                    each.set(new Step(step.rule(), ImportOutcome.REFUSED, answer.message()));
                 }
             }
         }

@@ -1,19 +1,25 @@
 package dev.freno.cli.migration;
 
 import dev.freno.cli.request.NodeClient;
+import dev.freno.cli.terminal.Words;
 import dev.freno.core.rules.AppName;
 import dev.freno.server.net.Fields;
+import dev.freno.server.responses.AppRuleSummary;
+import dev.freno.server.responses.RulesResponse;
+import dev.freno.server.responses.RulesResponse.RuleEntry;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A throttle or a skipped host, as a node lists it. Immutable.
+ * A throttle or a skipped host of this freno or of the original Go freno, in the one form that {@code freno compare}
+ * and {@code freno import-rules} use for both. Immutable.
  *
  * @param isHost true for a skipped host, false for a throttled app
  * @param store the store to which the throttle is limited; null for all stores
@@ -37,22 +43,28 @@ record ListedRule(
     private static final double FULL_RATIO = 1;
 
     /** Fetches a node's throttles, followed by its skipped hosts. */
-    static List<ListedRule> of(NodeClient node, boolean isOriginal) throws IOException {
+    static List<ListedRule> fetchAll(NodeClient node, boolean isOriginal) throws IOException {
         List<ListedRule> rules = new ArrayList<>();
         if (!isOriginal) {
             // Use /rules: /throttled-apps shows only one throttle per app and store, so that an alert's throttle would
             // hide an operator's.
-            Fields listed = node.read("/rules");
-            listed.all("Throttles")
-                    .forEach(rule -> rules.add(
-                            of(false, rule.text("App"), rule.has("Store") ? rule.text("Store") : null, rule)));
-            listed.all("SkippedHosts").forEach(rule -> rules.add(of(true, rule.text("Host"), null, rule)));
+            RulesResponse listed = RulesResponse.read(node.read("/rules"));
+            listed.throttles().forEach(rule -> rules.add(of(rule)));
+            listed.skippedHosts().forEach(rule -> rules.add(of(rule)));
             return rules;
         }
         Fields throttles = node.read("/throttled-apps");
         for (String key : new TreeSet<>(throttles.keySet())) {
             String[] names = key.split("/", 2);
-            rules.add(of(false, names[0], names.length == 1 ? null : names[1], throttles.fields(key)));
+            AppRuleSummary throttle = AppRuleSummary.read(throttles.fields(key));
+            rules.add(new ListedRule(
+                    false,
+                    names[0],
+                    names.length == 1 ? null : names[1],
+                    Objects.requireNonNullElse(throttle.ratio(), FULL_RATIO),
+                    parseExpiry(throttle.expireAt()),
+                    Words.orEmpty(throttle.reason()),
+                    false));
         }
         Fields hosts = node.read("/skipped-hosts");
         for (String host : new TreeSet<>(hosts.keySet())) {
@@ -61,10 +73,15 @@ record ListedRule(
         return rules;
     }
 
-    private static ListedRule of(boolean isHost, String name, @Nullable String store, Fields rule) {
-        long end = parseExpiry(rule.text("ExpireAt"));
+    private static ListedRule of(RuleEntry rule) {
         return new ListedRule(
-                isHost, name, store, rule.number("Ratio", FULL_RATIO), end, rule.text("Reason"), rule.has("Alert"));
+                rule.isHost(),
+                rule.name(),
+                rule.store(),
+                Objects.requireNonNullElse(rule.ratio(), FULL_RATIO),
+                parseExpiry(rule.expireAt()),
+                Words.orEmpty(rule.reason()),
+                rule.alert() != null);
     }
 
     /** Parses a rule's expiry time. The original freno writes local time with an offset, and year 1 for "never". */

@@ -2,7 +2,6 @@ package dev.freno.cli.migration;
 
 import dev.freno.cli.terminal.Words;
 import dev.freno.core.rules.AppName;
-import dev.freno.server.net.Fields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -72,11 +71,6 @@ record RulePlan(boolean isOriginal, boolean replaces, long now) {
         ONLY_HERE,
         /** The target node rejected the request to set the rule. */
         REFUSED
-    }
-
-    /** Detects the original Go freno by its {@code /consensus/status}, which lacks the field {@code Forced}. */
-    static boolean isOriginal(Fields status) {
-        return !status.keySet().contains("Forced");
     }
 
     /**

@@ -24,6 +24,9 @@ import dev.freno.server.config.NodeConfig;
 import dev.freno.server.config.OriginalNotes;
 import dev.freno.server.config.Problem;
 import dev.freno.server.net.Fields;
+import dev.freno.server.responses.DebugVarsResponse;
+import dev.freno.server.responses.GroupResponse;
+import dev.freno.server.responses.ReloadStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -204,8 +207,9 @@ public final class ConfigCommand extends CommandGroup {
             return "";
         }
         try {
-            Fields running = node.client(null).get("/group").fields().fields("Configuration");
-            List<String> read = running.texts("Files");
+            ReloadStatus running =
+                    GroupResponse.read(node.client(null).get("/group").fields()).configuration();
+            List<String> read = running.files();
             if (sources.files().stream()
                     .noneMatch(file -> read.contains(file.toAbsolutePath().toString()))) {
                 return "";
@@ -231,8 +235,8 @@ public final class ConfigCommand extends CommandGroup {
             return "";
         }
         return now.stores().stream()
-                .filter(store -> store.fields().has("Hint"))
-                .map(store -> "\nnote: " + store.name() + ": " + store.fields().text("Hint"))
+                .filter(store -> store.status().hint() != null)
+                .map(store -> "\nnote: " + store.name() + ": " + store.status().hint())
                 .collect(Collectors.joining());
     }
 
@@ -242,7 +246,9 @@ public final class ConfigCommand extends CommandGroup {
      */
     private static String describeChangedVariables(OwnNode node) {
         try {
-            long process = (long) node.client(null).get("/debug/vars").fields().number("process.id", -1);
+            long process = DebugVarsResponse.read(
+                            node.client(null).get("/debug/vars").fields())
+                    .processId();
             String outdated = Configurations.outdated(process);
             return outdated.isEmpty() ? "" : "\n" + outdated;
         } catch (NoAnswerException e) {
@@ -289,10 +295,10 @@ public final class ConfigCommand extends CommandGroup {
 
             boolean isNamed = httpPort != null || pid != null;
             String readError = isNamed ? null : findReadError(sources);
-            Fields running = null;
+            ReloadStatus running = null;
             String unknown = "the node does not report it";
             try {
-                running = fetchReport(client, "/group").fields("Configuration");
+                running = GroupResponse.read(fetchReport(client, "/group")).configuration();
             } catch (IOException e) {
                 if (pid == null) {
                     throw readError == null ? e : new IOException(readError, e);
@@ -305,10 +311,10 @@ public final class ConfigCommand extends CommandGroup {
                         readError != null
                                 ? readError
                                 : "the node that answers has another configuration, "
-                                        + String.join(" and ", running.texts("Files"))
+                                        + String.join(" and ", running.files())
                                         + "; --http-port names the port of the right one");
             }
-            Double before = running == null ? null : running.number("ReadAt");
+            Long before = running == null ? null : running.readAtMillis();
             Signals.hangUp(process);
             if (before == null) {
                 Overrides flags = new Overrides(null, null, raftBind, raftNodes, false);
@@ -317,8 +323,8 @@ public final class ConfigCommand extends CommandGroup {
                         ? FAILED
                         : failed(FAILED, "SIGHUP sent to " + process + ", but the result is unknown: " + unknown);
             }
-            Fields after = awaitReload(client, before);
-            List<String> refused = after.texts("Refused");
+            ReloadStatus after = awaitReload(client, before);
+            List<String> refused = after.refused();
             if (!refused.isEmpty()) {
                 throw new IOException(
                         "the node has refused it, and goes on as before:\n  " + String.join("\n  ", refused));
@@ -349,8 +355,8 @@ public final class ConfigCommand extends CommandGroup {
      * Whether the running node uses this configuration file; also true if the node's report cannot rule that out. A
      * node with another configuration may be listening on the default port.
      */
-    private static boolean isUsedByNode(Path file, Fields running) throws IOException {
-        List<String> read = running.texts("Files");
+    private static boolean isUsedByNode(Path file, ReloadStatus running) throws IOException {
+        List<String> read = running.files();
         for (String other : read) {
             Path path = Path.of(other);
             if (!path.isAbsolute()
@@ -362,12 +368,12 @@ public final class ConfigCommand extends CommandGroup {
         return read.isEmpty();
     }
 
-    private static Fields awaitReload(NodeClient client, double before) throws IOException, InterruptedException {
+    private static ReloadStatus awaitReload(NodeClient client, long before) throws IOException, InterruptedException {
         long end = System.nanoTime() + RELOAD_LIMIT.toNanos();
         while (System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            Fields now = fetchReport(client, "/group").fields("Configuration");
-            if (now.number("ReadAt", before) != before) {
+            ReloadStatus now = GroupResponse.read(fetchReport(client, "/group")).configuration();
+            if (now.readAtMillis() != null && now.readAtMillis() != before) {
                 return now;
             }
         }
@@ -380,7 +386,7 @@ public final class ConfigCommand extends CommandGroup {
      * container. Another user's process is accepted, because its command is not visible.
      */
     private static long fetchProcessId(NodeClient client) throws IOException {
-        long id = (long) fetchReport(client, "/debug/vars").number("process.id", -1);
+        long id = DebugVarsResponse.read(fetchReport(client, "/debug/vars")).processId();
         if (ProcessHandle.of(id)
                 .filter(process -> process.info().command().orElse("java").endsWith("java"))
                 .isEmpty()) {
@@ -404,8 +410,7 @@ public final class ConfigCommand extends CommandGroup {
                 throw new IOException(
                         "the node wants to know who asks: run this as root or as the node's user, or set $"
                                 + ServerFlags.TOKEN + " to a token that may observe");
-            default ->
-                throw new IOException("the node answers: " + answer.fields().text("Message"));
+            default -> throw new IOException("the node answers: " + answer.message());
         };
     }
 }

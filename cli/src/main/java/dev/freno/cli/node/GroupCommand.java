@@ -17,7 +17,7 @@ import dev.freno.server.group.mysql.BackendInspection;
 import dev.freno.server.group.mysql.BackendReport;
 import dev.freno.server.group.raft.GroupChangeException;
 import dev.freno.server.group.raft.RaftAdmin;
-import dev.freno.server.net.Fields;
+import dev.freno.server.responses.GroupResponse;
 import java.io.IOException;
 import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,9 @@ public final class GroupCommand extends CommandGroup {
             })
     int status(@Mixin NodeFlags node, @Mixin HelpFlag helpFlag) {
         return run(node, this::printBackendStatus, group -> {
-            GroupReport reportOfNode = GroupTables.read(askNode(node), RaftAdmin.configured(group));
+            GroupResponse response = fetchFromLocalNode(node);
+            GroupReport reportOfNode =
+                    response == null ? null : GroupTables.toReport(response, RaftAdmin.configured(group));
             GroupReport report = reportOfNode == null ? RaftAdmin.of(group).status() : reportOfNode;
             if (!node.isGiven() && report.nodes().values().stream().allMatch(PeerState.Unreachable.class::isInstance)) {
                 tell("error: there is no configuration here, and no node answers on this machine. Run this on a node of"
@@ -56,17 +58,17 @@ public final class GroupCommand extends CommandGroup {
 
     /**
      * Fetches the group's status through the local node, which reaches the other members much faster than a new JVM
-     * can. The result is empty if that node does not answer, or if the raft flags name another group.
+     * can. Returns null if that node does not answer, or if the raft flags name another group.
      */
-    static Fields askNode(NodeFlags node) {
+    static @Nullable GroupResponse fetchFromLocalNode(NodeFlags node) {
         if (node.raftBind != null || node.raftNodes != null) {
-            return new Fields();
+            return null;
         }
         try {
             OwnNode own = OwnNode.of(node.sources());
-            return own.isKnown() ? own.client(null).read("/group?look=true") : new Fields();
-        } catch (IOException notThere) {
-            return new Fields();
+            return own.isKnown() ? GroupResponse.read(own.client(null).read("/group?look=true")) : null;
+        } catch (IOException unreachable) {
+            return null;
         }
     }
 

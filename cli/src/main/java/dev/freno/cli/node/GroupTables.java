@@ -6,7 +6,9 @@ import dev.freno.server.group.GroupReport;
 import dev.freno.server.group.PeerAbout;
 import dev.freno.server.group.PeerState;
 import dev.freno.server.group.mysql.BackendReport;
-import dev.freno.server.net.Fields;
+import dev.freno.server.responses.GroupResponse;
+import dev.freno.server.responses.GroupResponse.RaftPeerEntry;
+import dev.freno.server.responses.GroupResponse.RaftState;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -20,45 +22,48 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupTables {
     /** A node that has not updated its row in the MySQL backend for this long is no longer shown as healthy. */
-    private static final long SILENT_SECONDS = 6;
+    private static final long MAX_HEALTHY_AGE_SECONDS = 6;
 
     private GroupTables() {}
 
-    /** Parses the group status from a node's {@code /group} response. Returns null if the response lists no nodes. */
-    static @Nullable GroupReport read(Fields answer, List<InstanceKey> configured) {
-        if (!answer.has("Nodes")) {
+    /**
+     * Converts a node's {@code /group} response. Returns null if the response has no raft states, as from an old node.
+     */
+    static @Nullable GroupReport toReport(GroupResponse response, List<InstanceKey> configured) {
+        if (response.raftPeers() == null) {
             return null;
         }
         Map<InstanceKey, PeerState> nodes = new TreeMap<>();
         Map<InstanceKey, PeerAbout> about = new TreeMap<>();
-        for (Fields node : answer.all("Nodes")) {
-            InstanceKey name = parseAddress(node.text("Name"));
-            nodes.put(name, parsePeerState(node));
-            Double ahead = node.number("ClockAheadMillis");
+        for (RaftPeerEntry peer : response.raftPeers()) {
+            InstanceKey address = parseAddress(peer.name());
+            nodes.put(address, toPeerState(peer));
+            Duration clockAhead = peer.clockAheadMillis() == null ? null : Duration.ofMillis(peer.clockAheadMillis());
             about.put(
-                    name,
+                    address,
                     new PeerAbout(
-                            node.has("Version") ? node.text("Version") : null,
-                            ahead == null ? null : Duration.ofMillis(ahead.longValue()),
-                            node.flag("Forced")));
+                            peer.version(),
+                            clockAhead,
+                            peer.state() != null && peer.state().isForced()));
         }
-        String http = answer.text("LeaderHttp");
-        return new GroupReport(configured, nodes, http.isEmpty() ? null : parseAddress(http), about);
+        String leaderHttp = response.leaderHttp();
+        return new GroupReport(configured, nodes, leaderHttp == null ? null : parseAddress(leaderHttp), about);
     }
 
-    private static PeerState parsePeerState(Fields node) {
-        if (node.has("Why")) {
-            return new PeerState.Unreachable(node.text("Why"));
+    private static PeerState toPeerState(RaftPeerEntry peer) {
+        if (peer.failure() != null) {
+            return new PeerState.Unreachable(peer.failure());
         }
-        if (!node.has("Role")) {
-            return new PeerState.Empty(node.flag("Ready"));
+        RaftState state = peer.state();
+        if (state == null) {
+            return new PeerState.Empty(Boolean.TRUE.equals(peer.isReady()));
         }
         return new PeerState.Member(
-                node.text("Role"),
-                (long) node.number("Term", 0),
-                (long) node.number("Committed", -1),
-                (long) node.number("Applied", -1),
-                node.texts("Members").stream().map(GroupTables::parseAddress).collect(Collectors.toSet()),
+                state.role(),
+                state.term(),
+                state.committed(),
+                state.applied(),
+                state.members().stream().map(GroupTables::parseAddress).collect(Collectors.toSet()),
                 true,
                 null);
     }
@@ -154,7 +159,7 @@ public final class GroupTables {
                     .anyMatch(lease -> lease.domain().equals(service.domain())
                             && lease.holder().equals(service.serviceId()));
             if (!isHolder) {
-                String state = service.ageSeconds() < SILENT_SECONDS ? "healthy" : "silent";
+                String state = service.ageSeconds() < MAX_HEALTHY_AGE_SECONDS ? "healthy" : "silent";
                 table.add(service.domain(), service.serviceId(), state, service.ageSeconds() + " s ago");
             }
         }

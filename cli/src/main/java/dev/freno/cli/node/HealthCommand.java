@@ -4,7 +4,7 @@ import dev.freno.cli.request.NodeClient;
 import dev.freno.cli.request.NodeClient.NoAnswerException;
 import dev.freno.cli.request.NodeCommand;
 import dev.freno.cli.status.ReloadMessages;
-import dev.freno.server.net.Fields;
+import dev.freno.server.responses.GroupResponse;
 import picocli.CommandLine.Command;
 
 /** {@code freno health}: a liveness probe for machines without curl or another HTTP client, such as containers. */
@@ -20,9 +20,9 @@ public final class HealthCommand extends NodeCommand {
         }
         String notInForce = "";
         try {
-            Fields group = node.get("/group").fields();
-            group.texts("Warnings").forEach(warning -> out().println(warning + "."));
-            notInForce = ReloadMessages.summaryLine(group.fields("Configuration"));
+            GroupResponse group = GroupResponse.read(node.get("/group").fields());
+            group.warnings().forEach(warning -> out().println(warning + "."));
+            notInForce = ReloadMessages.summaryLine(group.configuration());
         } catch (NoAnswerException unsupported) {
             // An old node has no /group route. The node is still healthy, because /lb-check succeeded.
         }

@@ -1,8 +1,9 @@
 package dev.freno.cli.request;
 
 import dev.freno.cli.terminal.Words;
-import dev.freno.server.net.Fields;
+import dev.freno.server.responses.CheckResponse;
 import java.net.HttpURLConnection;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The flags that define a check: {@code --app}, {@code --store} and {@code --low-priority}. */
@@ -52,33 +53,31 @@ public final class JobFlags {
     }
 
     /** Describes a check's answer in one sentence, such as "archiver must wait on main1: …". */
-    public String describeAnswer(Fields answer) {
-        String reason = answer.text("Reason");
-        boolean isAllowed = answer.number("StatusCode", 0) == HttpURLConnection.HTTP_OK;
-        return app + (isAllowed ? " may write to " : " must wait on ") + store + ": " + describeReason(reason, answer)
-                + ".";
+    public String describeAnswer(CheckResponse check) {
+        boolean isAllowed = check.statusCode() == HttpURLConnection.HTTP_OK;
+        return app + (isAllowed ? " may write to " : " must wait on ") + store + ": " + describeReason(check) + ".";
     }
 
-    private static String describeReason(String reason, Fields answer) {
-        String host = answer.text("Host");
-        String blocking = answer.text("BlockingMetricName");
-        if (!blocking.isEmpty() && !blocking.equals(answer.text("MetricName"))) {
-            return "it requires " + blocking + ": " + answer.text("Message");
+    private static String describeReason(CheckResponse check) {
+        String host = check.host();
+        String blockingStore = check.blockingMetricName();
+        if (!blockingStore.isEmpty() && !blockingStore.equals(check.metricName())) {
+            return "it requires " + blockingStore + ": " + check.message();
         }
+        String reason = Words.orEmpty(check.reason());
         return switch (reason) {
             case "OK", "THRESHOLD_EXCEEDED" ->
-                host + " is at " + formatNumber(answer, "Value") + ", the threshold is "
-                        + formatNumber(answer, "Threshold");
+                host + " is at " + formatNumber(check.value()) + ", the threshold is "
+                        + formatNumber(check.threshold());
             case "NO_SUCH_STORE" -> "there is no such store";
             case "APP_DENIED", "EXEMPT" ->
-                "a rule for " + answer.text("Rule") + (reason.equals("EXEMPT") ? " exempts it" : " refuses it")
-                        + (answer.has("RuleReason") ? " (" + answer.text("RuleReason") + ")" : "");
-            default -> answer.text("Message") + (host.isEmpty() ? "" : " (" + host + ")");
+                "a rule for " + check.rule() + (reason.equals("EXEMPT") ? " exempts it" : " refuses it")
+                        + (check.ruleReason() == null ? "" : " (" + check.ruleReason() + ")");
+            default -> check.message() + (host.isEmpty() ? "" : " (" + host + ")");
         };
     }
 
-    private static String formatNumber(Fields answer, String name) {
-        Double number = answer.number(name);
+    private static String formatNumber(@Nullable Double number) {
         return number == null ? "?" : Words.number(number);
     }
 }

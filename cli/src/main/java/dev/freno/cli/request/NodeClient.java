@@ -1,6 +1,7 @@
 package dev.freno.cli.request;
 
 import dev.freno.server.net.Fields;
+import dev.freno.server.responses.StatusResponse;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,28 +33,29 @@ public final class NodeClient {
     /** The timeout for checks. It is short, because a running job keeps writing while its check is unanswered. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(3);
-    private static final int MAX_BYTES = 64 * 1024 * 1024;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
     /** The JDK's exception messages for a server that closes the connection without a response. */
-    private static final Set<String> CLOSED = Set.of("Unexpected end of file from server", "Connection reset");
+    private static final Set<String> CONNECTION_CLOSED_MESSAGES =
+            Set.of("Unexpected end of file from server", "Connection reset");
 
-    private final List<String> bases;
+    private final List<String> baseUrls;
     private final @Nullable String authorization;
     private final Consumer<HttpsURLConnection> tls;
     private final String origin;
-    private int current;
+    private int currentIndex;
 
     /**
      * Creates a client without connecting.
      *
-     * @param bases the base URL of each node, without a trailing slash; at least one
+     * @param baseUrls the base URL of each node, without a trailing slash; at least one
      * @param authorization the {@code Authorization} header; null for anonymous requests
      * @param tls configures each HTTPS connection
      * @param origin a phrase for error messages that says where the addresses came from; may be empty
      */
-    NodeClient(List<String> bases, @Nullable String authorization, Consumer<HttpsURLConnection> tls, String origin) {
-        this.bases = List.copyOf(bases);
+    NodeClient(List<String> baseUrls, @Nullable String authorization, Consumer<HttpsURLConnection> tls, String origin) {
+        this.baseUrls = List.copyOf(baseUrls);
         this.authorization = authorization;
         this.tls = tls;
         this.origin = origin;
@@ -71,7 +73,13 @@ public final class NodeClient {
          * refused app.
          */
         public int status() {
-            return httpStatus == 200 ? (int) fields.number("StatusCode", 200) : httpStatus;
+            Integer statusInBody = StatusResponse.read(fields).statusCode();
+            return httpStatus == 200 && statusInBody != null ? statusInBody : httpStatus;
+        }
+
+        /** Returns the message in the response's body, such as the reason for an error; empty if there is none. */
+        public String message() {
+            return StatusResponse.read(fields).message();
         }
 
         public boolean isOk() {
@@ -95,7 +103,7 @@ public final class NodeClient {
         private final transient NodeAnswer answer;
 
         RefusedException(NodeAnswer answer) {
-            super(answer.fields().text("Message"));
+            super(answer.message());
             this.answer = answer;
         }
 
@@ -130,13 +138,15 @@ public final class NodeClient {
             HttpURLConnection connection = connect(base, method, target, limit(target, wait));
             int status = connection.getResponseCode();
             try (InputStream body = openBody(connection)) {
-                String text = new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+                String text = new String(body.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8);
                 Fields fields = Fields.of(text);
-                if (fields == null || (target.startsWith("/check/") && !fields.has("StatusCode"))) {
+                if (fields == null
+                        || (target.startsWith("/check/")
+                                && StatusResponse.read(fields).statusCode() == null)) {
                     throw new IOException("what listens there is no freno node: it answers with status " + status);
                 }
                 if (status == HttpURLConnection.HTTP_NOT_FOUND) {
-                    connection.disconnect(); // another node behind the same address may know
+                    connection.disconnect(); // a load balancer may send the next request to a node with a leader
                 }
                 return new NodeAnswer(status, text, fields);
             }
@@ -149,7 +159,7 @@ public final class NodeClient {
 
     /** Switches to the next node's address for later requests. */
     public void switchToNextNode() {
-        current = (current + 1) % bases.size();
+        currentIndex = (currentIndex + 1) % baseUrls.size();
     }
 
     /** Sends a HEAD request and returns the HTTP status. */
@@ -161,12 +171,12 @@ public final class NodeClient {
     /**
      * Opens a streaming response, such as server-sent events.
      *
-     * @param silence the read timeout
+     * @param readTimeout how long the node may send nothing before reading fails
      * @return the response body; closing it disconnects
      */
-    public InputStream follow(String target, Duration silence) throws NoAnswerException {
+    public InputStream follow(String target, Duration readTimeout) throws NoAnswerException {
         return callFirstAvailable(base -> {
-            HttpURLConnection connection = connect(base, "GET", target, silence);
+            HttpURLConnection connection = connect(base, "GET", target, readTimeout);
             int status = connection.getResponseCode();
             if (status != HttpURLConnection.HTTP_OK) {
                 throw new IOException("it answers with status " + status);
@@ -186,8 +196,8 @@ public final class NodeClient {
 
     private <T> T callFirstAvailable(NodeCall<T> call) throws NoAnswerException {
         List<String> failures = new ArrayList<>();
-        for (int tried = 0; tried < bases.size(); tried++) {
-            String base = bases.get(current);
+        for (int tried = 0; tried < baseUrls.size(); tried++) {
+            String base = baseUrls.get(currentIndex);
             try {
                 return call.ask(base);
             } catch (IOException e) {
@@ -210,7 +220,7 @@ public final class NodeClient {
             }
             // A node that expects TLS closes the connection when it receives plain HTTP.
             case SocketException _
-            when base.startsWith("http:") && CLOSED.contains(failure.getMessage()) ->
+            when base.startsWith("http:") && CONNECTION_CLOSED_MESSAGES.contains(failure.getMessage()) ->
                 failure.getMessage() + "; does it need https?";
             default -> String.valueOf(failure.getMessage());
         };
@@ -225,8 +235,8 @@ public final class NodeClient {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(base + target).toURL().openConnection();
         connection.setRequestMethod(method);
-        connection.setInstanceFollowRedirects(false); // a login is for this node alone
-        connection.setConnectTimeout((int) Math.min(CONNECT_LIMIT.toMillis(), limit.toMillis()));
+        connection.setInstanceFollowRedirects(false); // the credentials must not be sent to another host
+        connection.setConnectTimeout((int) Math.min(CONNECT_TIMEOUT.toMillis(), limit.toMillis()));
         connection.setReadTimeout((int) limit.toMillis());
         if (connection instanceof HttpsURLConnection secured) {
             tls.accept(secured);

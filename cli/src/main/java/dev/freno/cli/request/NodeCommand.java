@@ -6,6 +6,7 @@ import dev.freno.cli.request.NodeClient.NodeAnswer;
 import dev.freno.cli.request.NodeClient.RefusedException;
 import dev.freno.server.config.PlainText;
 import dev.freno.server.net.Fields;
+import dev.freno.server.responses.ConsensusStatusResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;
@@ -55,14 +56,15 @@ public abstract class NodeCommand extends FrenoCommand {
      *
      * @param flag the flag with that node's URL, named in the error if the URL lacks a valid login
      */
-    protected final Fields groupOf(NodeClient other, String flag) throws NoAnswerException, RefusedException {
+    protected final ConsensusStatusResponse fetchConsensusStatus(NodeClient other, String flag)
+            throws NoAnswerException, RefusedException {
         try {
-            return other.read("/consensus/status");
+            return ConsensusStatusResponse.read(other.read("/consensus/status"));
         } catch (RefusedException e) {
             if (e.answer().httpStatus() != HttpURLConnection.HTTP_UNAUTHORIZED) {
                 throw e;
             }
-            String why = PlainText.line(e.answer().fields().text("Message"));
+            String why = PlainText.line(e.answer().message());
             throw new ParameterException(
                     spec.commandLine(),
                     flag + ": " + why + ". Its URL takes the login: http://NAME:PASSWORD@HOST:PORT",
@@ -72,7 +74,7 @@ public abstract class NodeCommand extends FrenoCommand {
 
     /** Returns the node's error message, with a hint on how to log in if the node requires a login. */
     protected static String describeRefusal(NodeAnswer answer) {
-        String message = PlainText.line(answer.fields().text("Message"));
+        String message = PlainText.line(answer.message());
         if (answer.httpStatus() != 401 || !message.startsWith("log in")) {
             return message;
         }
@@ -101,7 +103,10 @@ public abstract class NodeCommand extends FrenoCommand {
             return target();
         }
 
-        /** Prints the node's answer in human-readable form. */
+        /**
+         * Reads the node's JSON response into its record from {@code dev.freno.server.responses}, and prints it as
+         * text.
+         */
         protected abstract void show(Fields answer, PrintWriter out);
 
         /** Prints additional output that needs a further request to the node. Does nothing by default. */

@@ -4,6 +4,7 @@ import dev.freno.cli.request.NodeCommand.Request;
 import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.Words;
 import dev.freno.server.net.Fields;
+import dev.freno.server.responses.StatusResponse;
 import java.io.PrintWriter;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +25,10 @@ public final class RuleCommands {
         @Option(names = "--reason", paramLabel = "TEXT", description = "Reason, shown by freno events and the page.")
         private @Nullable String reason;
 
-        final NodeRequest target(String method, String path, String name, @Nullable Duration time) {
+        final NodeRequest target(String method, String path, String name, @Nullable Duration duration) {
             return new NodeRequest(path, name)
                     .withMethod(method)
-                    .with("ttlMinutes", time == null ? null : roundUpToMinutes(time))
+                    .with("ttlMinutes", duration == null ? null : roundUpToMinutes(duration))
                     .with("reason", reason);
         }
 
@@ -35,22 +36,23 @@ public final class RuleCommands {
          * Rounds {@code --for} up to whole minutes, the node's unit. A time below one second is rejected as a typo; 0
          * means no expiry.
          */
-        private long roundUpToMinutes(Duration time) {
-            long millis = time.toMillis();
-            if (millis > 0 && time.toSeconds() == 0) {
+        private long roundUpToMinutes(Duration duration) {
+            long millis = duration.toMillis();
+            if (millis > 0 && duration.toSeconds() == 0) {
                 throw new ParameterException(
                         spec.commandLine(),
                         "--for %1$dms is less than a second. For minutes, write --for %1$dm".formatted(millis));
             }
-            return time.plusSeconds(59).toMinutes();
+            return duration.plusSeconds(59).toMinutes();
         }
 
         @Override
         protected final void show(Fields answer, PrintWriter out) {
-            out.println(Words.local(answer.text("Done")));
-            if (answer.has("Warning")) {
+            StatusResponse result = StatusResponse.read(answer);
+            out.println(Words.local(Words.orEmpty(result.done())));
+            if (result.warning() != null) {
                 out.flush();
-                tell("warning: " + answer.text("Warning"));
+                tell("warning: " + result.warning());
             }
         }
     }
@@ -61,8 +63,8 @@ public final class RuleCommands {
          * Builds the {@code /skip-host} request, without the store's type: {@code db1@postgresql/orders} becomes
          * {@code db1@orders}.
          */
-        final NodeRequest target(String method, String host, @Nullable Duration time) {
-            return target(method, "/skip-host", host.replaceFirst("@[^/]*/", "@"), time);
+        final NodeRequest target(String method, String host, @Nullable Duration duration) {
+            return target(method, "/skip-host", host.replaceFirst("@[^/]*/", "@"), duration);
         }
     }
 
@@ -83,15 +85,14 @@ public final class RuleCommands {
         /**
          * Builds the request for an app's rule. The store's type is removed, because rules name stores without a type.
          */
-        final NodeRequest target(String method, String path, @Nullable Duration time) {
+        final NodeRequest target(String method, String path, @Nullable Duration duration) {
             String name = store == null ? null : store.substring(store.indexOf('/') + 1);
-            if (name != null
-                    && name.isBlank()) { // as of a script whose variable is not set; the node would take it for all
+            if (name != null && name.isBlank()) {
                 // An empty --store often comes from an unset shell variable. The node would apply the rule to all
                 // stores.
                 throw new NodeRequest.NameException("");
             }
-            return target(method, path, app, time).with("store_name", name);
+            return target(method, path, app, duration).with("store_name", name);
         }
     }
 
@@ -102,7 +103,7 @@ public final class RuleCommands {
                 paramLabel = "TIME",
                 description = "How long, for example 30m; 0 for no end (default: DefaultThrottleTTLMinutes of the node,"
                         + " usually 1h; with only --ratio, a throttle in force keeps its end).")
-        private @Nullable Duration time;
+        private @Nullable Duration duration;
 
         @Option(
                 names = "--ratio",
@@ -115,7 +116,8 @@ public final class RuleCommands {
          */
         @Override
         protected NodeRequest target() {
-            return target("POST", "/throttle-app", time).with("ratio", ratio == null && time != null ? "1" : ratio);
+            return target("POST", "/throttle-app", duration)
+                    .with("ratio", ratio == null && duration != null ? "1" : ratio);
         }
     }
 
@@ -133,11 +135,11 @@ public final class RuleCommands {
                 names = "--for",
                 paramLabel = "TIME",
                 description = "How long, for example 10m; at most 24h (default: 30m).")
-        private @Nullable Duration time;
+        private @Nullable Duration duration;
 
         @Override
         protected NodeRequest target() {
-            return target("POST", "/exempt-app", time);
+            return target("POST", "/exempt-app", duration);
         }
     }
 
@@ -157,11 +159,11 @@ public final class RuleCommands {
         private String host = "";
 
         @Option(names = "--for", paramLabel = "TIME", description = "How long, for example 30m (default: 1h).")
-        private @Nullable Duration time;
+        private @Nullable Duration duration;
 
         @Override
         protected NodeRequest target() {
-            return target("POST", host, time);
+            return target("POST", host, duration);
         }
     }
 

@@ -8,6 +8,16 @@ import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.Words;
 import dev.freno.server.net.Fields;
+import dev.freno.server.responses.EventLine;
+import dev.freno.server.responses.EventsResponse;
+import dev.freno.server.responses.ExplainResponse;
+import dev.freno.server.responses.LastCheck;
+import dev.freno.server.responses.MissingRange;
+import dev.freno.server.responses.StoreStatus;
+import dev.freno.server.responses.StoreStatus.HostRow;
+import dev.freno.server.responses.StoreStatus.OtherHostRow;
+import dev.freno.server.responses.WaitingAppsResponse;
+import dev.freno.server.responses.WaitingAppsResponse.WaitingApp;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,12 +55,13 @@ public final class AskCommands {
 
         @Override
         protected void show(Fields answer, PrintWriter out) {
-            out.println(Words.local(answer.text("Text")));
-            if (answer.has("Advice")) {
-                out.println("What to do: " + answer.text("Advice"));
+            ExplainResponse explanation = ExplainResponse.read(answer);
+            out.println(Words.local(explanation.text()));
+            if (explanation.advice() != null) {
+                out.println("What to do: " + explanation.advice());
             }
             out.println();
-            answer.all("Steps").forEach(step -> out.println(Words.local(step.text("Text"))));
+            explanation.steps().forEach(step -> out.println(Words.local(step.text())));
         }
     }
 
@@ -60,8 +71,8 @@ public final class AskCommands {
                 "LOAD is how near a store is to refusing writes: above 1 it refuses, or is about to."
             })
     public static final class Status extends Request {
-        private static final int MOST_HELD = 10;
-        private static final int MOST_RULES = 10;
+        private static final int MAX_LISTED_APPS = 10;
+        private static final int MAX_LISTED_RULES = 10;
         private static final double HOUR_MILLIS = 3_600_000;
 
         @Option(names = "--hosts", description = "Show each host too, with the reason if it has no value.")
@@ -74,50 +85,48 @@ public final class AskCommands {
 
         @Override
         protected void show(Fields answer, PrintWriter out) {
-            NodeStatus now = new NodeStatus();
-            now.applyMessage(answer);
-            out.println(now.headline() + ".");
-            String notInForce = ReloadMessages.summaryLine(now.configuration());
-            if (!notInForce.isEmpty()) {
-                out.println(notInForce + ".");
+            NodeStatus nodeStatus = new NodeStatus();
+            nodeStatus.applyMessage(answer);
+            out.println(nodeStatus.headline() + ".");
+            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configuration());
+            if (!reloadWarning.isEmpty()) {
+                out.println(reloadWarning + ".");
             }
-            answer.texts("Warnings").forEach(warning -> out.println(warning + "."));
+            nodeStatus.warnings().forEach(warning -> out.println(warning + "."));
             // Print the rules before the stores: a forgotten throttle is often the reason why a job waits.
-            List<String> rules = now.rules();
-            rules.stream().limit(MOST_RULES).forEach(rule -> out.println(rule + "."));
-            if (rules.size() > MOST_RULES) {
-                out.println("And " + (rules.size() - MOST_RULES) + " more rules: " + programName() + " throttled");
+            List<String> rules = nodeStatus.describeRules();
+            rules.stream().limit(MAX_LISTED_RULES).forEach(rule -> out.println(rule + "."));
+            if (rules.size() > MAX_LISTED_RULES) {
+                out.println(
+                        "And " + (rules.size() - MAX_LISTED_RULES) + " more rules: " + programName() + " throttled");
             }
-            if (now.stores().isEmpty()) {
+            if (nodeStatus.stores().isEmpty()) {
                 return;
             }
             Table table = new Table("STORE", "WRITES", "LOAD", "VALUE", "OF", "WAITING", "BECAUSE OF");
-            for (NodeStatus.Store store : now.stores()) {
+            for (NodeStatus.Store store : nodeStatus.stores()) {
                 table.add(
                         store.name(),
-                        now.describeWrites(store),
-                        store.load(),
-                        store.value(),
-                        store.threshold(),
-                        store.waiting(),
-                        store.cause());
+                        nodeStatus.describeWrites(store),
+                        store.formatLoad(),
+                        store.formatValue(),
+                        store.formatThreshold(),
+                        store.describeWaitingApps(),
+                        store.describeCause());
             }
             out.println();
             table.print(out);
-            for (NodeStatus.Store store : now.stores()) {
-                String hint = store.fields().text("Hint");
+            for (NodeStatus.Store store : nodeStatus.stores()) {
+                String hint = Words.orEmpty(store.status().hint());
                 if (!hint.isEmpty()) {
                     out.println(store.name() + ": " + hint + ".");
                 }
             }
             if (hosts) {
                 out.println();
-                printHosts(now.stores(), out);
+                printHosts(nodeStatus.stores(), out);
             }
         }
-
-        /** The reason reported for a node that was down. Such a node allowed no writes, so the gap needs no warning. */
-        private static final String WITHOUT_RECORD = "has no record of that time";
 
         /**
          * Prints the apps that had to wait in the last hour. Prints nothing for an old node without
@@ -125,62 +134,67 @@ public final class AskCommands {
          */
         @Override
         protected void showMore(NodeClient node, PrintWriter out) {
-            Fields past;
+            WaitingAppsResponse lastHour;
             try {
-                past = node.get("/history/apps?from=-1h").fields();
+                lastHour = WaitingAppsResponse.read(
+                        node.get("/history/apps?from=-1h").fields());
             } catch (NoAnswerException unsupported) {
                 return;
             }
-            List<Fields> held = past.all("Held");
+            List<WaitingApp> held = lastHour.apps();
             if (held.isEmpty()) {
                 return;
             }
             Table table = new Table("HELD IN THE LAST HOUR", "STORE", "SHARE", "TIME", "AT A STRETCH", "CAUSE");
-            for (Fields app : held.subList(0, Math.min(MOST_HELD, held.size()))) {
-                String store = app.text("Store");
+            for (WaitingApp app : held.subList(0, Math.min(MAX_LISTED_APPS, held.size()))) {
                 table.add(
-                        app.text("App"),
-                        JobFlags.displayName(store),
-                        Words.percent(app.number("HeldMillis", 0) / HOUR_MILLIS),
-                        Words.span((long) app.number("HeldMillis", 0)),
-                        Words.span((long) app.number("LongestMillis", 0)),
-                        app.text("Cause"));
+                        app.app(),
+                        JobFlags.displayName(app.store()),
+                        Words.percent(app.time().totalMillis() / HOUR_MILLIS),
+                        Words.span(app.time().totalMillis()),
+                        Words.span(app.time().longestMillis()),
+                        app.time().cause());
             }
             out.println();
             table.print(out);
-            if (held.size() > MOST_HELD) {
-                out.println("and " + (held.size() - MOST_HELD) + " more");
+            if (held.size() > MAX_LISTED_APPS) {
+                out.println("and " + (held.size() - MAX_LISTED_APPS) + " more");
             }
             // An app counts as waiting until a check is recorded as allowed, and an unreachable node may hold that
             // record.
-            past.all("Missing").stream()
-                    .filter(missingNode -> !missingNode.text("Why").equals(WITHOUT_RECORD))
-                    .map(missingNode -> missingNode.text("Node") + " " + missingNode.text("Why"))
+            // A node that recorded nothing was down and allowed no check, so its gap needs no warning.
+            lastHour.missing().stream()
+                    .filter(missing -> !missing.why().equals(MissingRange.NOT_RECORDED))
+                    .map(missing -> missing.node() + " " + missing.why())
                     .distinct()
-                    .forEach(missingNode ->
-                            err().println("warning: " + missingNode + ": apps may have been held for less"));
+                    .forEach(gap -> err().println("warning: " + gap + ": apps may have been held for less"));
         }
 
         private static void printHosts(List<NodeStatus.Store> stores, PrintWriter out) {
             Table table = new Table("STORE", "HOST", "VALUE", "COUNTS", "NOTE");
             for (NodeStatus.Store store : stores) {
-                String unit = store.fields().text("Unit");
-                store.fields().all("Hosts").forEach(host -> addHostRow(table, store, host, unit));
-                // Replication slots and other consumers of the primary have their own metrics, and so their own units.
-                store.fields().all("Followers").forEach(host -> addHostRow(table, store, host, host.text("Unit")));
+                StoreStatus status = store.status();
+                status.hosts().forEach(host -> addHostRow(table, store, host, status.unit()));
+                if (status.otherHosts() != null) {
+                    // Replication slots and other consumers of the primary have their own metrics and units.
+                    for (OtherHostRow other : status.otherHosts()) {
+                        addHostRow(table, store, other.host(), other.unit());
+                    }
+                }
             }
             table.print(out);
         }
 
-        private static void addHostRow(Table table, NodeStatus.Store store, Fields host, String unit) {
-            String failure = host.text("Failure");
-            String why = host.text("Why").toLowerCase(Locale.ROOT).replace('_', ' ');
+        private static void addHostRow(Table table, NodeStatus.Store store, HostRow host, @Nullable String unit) {
+            String failure = Words.orEmpty(host.failure());
+            String exclusion =
+                    Words.orEmpty(host.exclusion()).toLowerCase(Locale.ROOT).replace('_', ' ');
             table.add(
                     store.name(),
-                    host.text("Name"),
-                    failure.isEmpty() ? Words.amount(host.number("Value"), unit) : failure,
-                    why.isEmpty() ? "yes" : "no: " + why,
-                    host.text("Detail"));
+                    host.name(),
+                    failure.isEmpty() ? Words.amount(host.value(), Words.orEmpty(unit)) : failure,
+                    exclusion.isEmpty() ? "yes" : "no: " + exclusion,
+                    Words.orEmpty(host.detail()));
         }
     }
 
@@ -218,16 +232,17 @@ public final class AskCommands {
 
         @Override
         protected void show(Fields answer, PrintWriter out) {
-            List<Fields> events = answer.all("Events").reversed();
+            EventsResponse response = EventsResponse.read(answer);
+            List<EventLine> events = response.events().reversed();
             events.forEach(event -> out.println(NodeStatus.formatEvent(event)));
             if (events.isEmpty()) {
                 out.println("Nothing happened within " + Words.span(since.toMillis()) + ".");
             }
-            if (answer.flag("More")) {
+            if (response.hasMore()) {
                 err().println("warning: older events are not shown: add --limit 5000, --app or --store");
             }
-            for (Fields node : answer.all("Missing")) {
-                err().println("warning: " + node.text("Node") + " " + node.text("Why")
+            for (MissingRange missing : response.missing()) {
+                err().println("warning: " + missing.node() + " " + missing.why()
                         + ": events that only it knows are missing");
             }
         }
@@ -262,20 +277,22 @@ public final class AskCommands {
          */
         @Override
         protected void showMore(NodeClient node, PrintWriter out) {
-            List<Fields> missingNode;
+            List<MissingRange> unreachable;
             try {
-                missingNode = node.get("/events?from=-1s&limit=1").fields().all("Missing");
+                unreachable = EventsResponse.read(
+                                node.get("/events?from=-1s&limit=1").fields())
+                        .missing();
             } catch (NoAnswerException unsupported) {
                 return;
             }
-            for (Fields other : missingNode) {
-                err().println("warning: " + other.text("Node") + " " + other.text("Why")
+            for (MissingRange missing : unreachable) {
+                err().println("warning: " + missing.node() + " " + missing.why()
                         + ": checks that only it has answered are missing");
             }
         }
 
         private static long lastCheckSeconds(Fields answer, String name) {
-            return (long) answer.fields(name).number("CheckedAtEpoch", 0);
+            return LastCheck.read(answer.fields(name)).checkedAtEpoch();
         }
     }
 }

@@ -4,11 +4,19 @@ import dev.freno.cli.request.JobFlags;
 import dev.freno.cli.terminal.Words;
 import dev.freno.server.config.PlainText;
 import dev.freno.server.net.Fields;
+import dev.freno.server.responses.EventLine;
+import dev.freno.server.responses.LiveRule;
+import dev.freno.server.responses.LiveUpdate;
+import dev.freno.server.responses.NodeSummary;
+import dev.freno.server.responses.ReloadStatus;
+import dev.freno.server.responses.StoreStatus;
+import dev.freno.server.responses.StoreStatus.HostRow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,20 +29,28 @@ public final class NodeStatus {
     private static final int MAX_EVENTS = 50;
 
     private final NavigableMap<String, Store> stores = new TreeMap<>();
-    private Fields head = new Fields();
-    private List<Fields> events = List.of();
+    private long nowMillis;
+    private NodeSummary node = NodeSummary.UNKNOWN;
+    private List<LiveRule> throttles = List.of();
+    private List<LiveRule> exemptions = List.of();
+    private List<LiveRule> skippedHosts = List.of();
+    private List<EventLine> events = List.of();
 
     /** Applies a snapshot or an update in the format of {@code /now}, with its texts sanitized by {@link PlainText}. */
-    public void applyMessage(Fields fields) {
-        Fields message = fields.plain();
-        if (message.has("You")) {
+    public void applyMessage(Fields message) {
+        LiveUpdate update = LiveUpdate.read(message.plain());
+        if (update.isFullSnapshot()) {
             stores.clear();
             events = List.of();
         }
-        head = head.with(message);
-        message.fields("Gone").texts("Stores").forEach(stores::remove);
-        message.all("Stores").forEach(store -> stores.merge(store.text("Name"), Store.of(store), Store::mergeUpdate));
-        events = Stream.concat(message.all("Events").stream(), events.stream())
+        nowMillis = update.nowMillis();
+        node = Objects.requireNonNullElse(update.node(), node);
+        throttles = Objects.requireNonNullElse(update.throttles(), throttles);
+        exemptions = Objects.requireNonNullElse(update.exemptions(), exemptions);
+        skippedHosts = Objects.requireNonNullElse(update.skippedHosts(), skippedHosts);
+        update.removedStores().forEach(stores::remove);
+        update.stores().forEach(store -> stores.merge(store.name(), Store.of(store), Store::mergeUpdate));
+        events = Stream.concat(update.events().stream(), events.stream())
                 .limit(MAX_EVENTS)
                 .toList();
     }
@@ -47,7 +63,7 @@ public final class NodeStatus {
     }
 
     boolean hasLeader() {
-        return head.has("Leader");
+        return node.leader() != null;
     }
 
     /**
@@ -58,8 +74,8 @@ public final class NodeStatus {
         if (store.acceptsWrites()) {
             return hasLeader() ? "takes" : "no leader";
         }
-        Double since = store.fields.number("Since");
-        return "refuses" + (since == null ? "" : ", " + Words.span(now() - since.longValue()));
+        Long since = store.status.refusingSinceMillis();
+        return "refuses" + (since == null ? "" : ", " + Words.span(nowMillis - since));
     }
 
     /** Returns the first line of the status, such as "1 of 3 stores refuses writes". */
@@ -68,9 +84,9 @@ public final class NodeStatus {
                 stores.values().stream().filter(store -> !store.acceptsWrites()).count();
         int count = stores.size();
         if (!hasLeader()) {
-            return head.has("NoLeaderSince")
+            return node.noLeaderSinceMillis() != null
                     ? "No app may write just now: the group has no leader"
-                    : "No app may write through " + head.text("Node") + " just now: it does not reach the leader";
+                    : "No app may write through " + node.name() + " just now: it does not reach the leader";
         }
         if (count == 0) {
             return "There are no stores";
@@ -84,105 +100,109 @@ public final class NodeStatus {
     }
 
     /** Returns the node's report on whether its configuration files are applied, for {@link ReloadMessages}. */
-    Fields configuration() {
-        return head.fields("Configuration");
+    ReloadStatus configuration() {
+        return node.configuration();
+    }
+
+    List<String> warnings() {
+        return node.warnings();
     }
 
     /** Formats an event as one line with its time, text, author and reason. */
-    static String formatEvent(Fields event) {
-        String text = event.text("Text");
-        String by = event.text(event.has("By") ? "By" : "From");
-        return Words.time(Words.millis(event.text("At"))) + "  "
+    static String formatEvent(EventLine event) {
+        String text = Words.orEmpty(event.text());
+        String author = event.by() == null ? Words.orEmpty(event.from()) : event.by();
+        return Words.time(Words.millis(event.at())) + "  "
                 + Words.local(text).replaceFirst("\\.$", "")
-                + Words.origin(text.contains(" " + by + " ") ? "" : by, event.text("Reason"));
+                + Words.origin(text.contains(" " + author + " ") ? "" : author, Words.orEmpty(event.reason()));
     }
 
-    /** Throttles, exemptions and skipped hosts, each in a sentence without a full stop. */
-    List<String> rules() {
-        return Stream.of("Rules", "Exempt", "Skipped")
-                .flatMap(kind -> head.all(kind).stream())
+    /** Describes each throttle, exemption and skipped host in a sentence without a full stop. */
+    List<String> describeRules() {
+        return Stream.of(throttles, exemptions, skippedHosts)
+                .flatMap(List::stream)
                 .map(NodeStatus::describeRule)
                 .toList();
     }
 
-    private static String describeRule(Fields rule) {
-        String on = rule.has("Store") ? " on " + rule.text("Store") : "";
-        Double ratio = rule.number("Ratio");
-        Double until = rule.number("Until");
-        String what;
-        if (rule.has("Host")) {
-            what = rule.text("Host") + " is skipped";
+    private static String describeRule(LiveRule rule) {
+        String onStore = rule.store() == null ? "" : " on " + rule.store();
+        Double ratio = rule.ratio();
+        String effect;
+        if (rule.isHost()) {
+            effect = " is skipped";
         } else if (ratio == null) {
-            what = rule.text("App") + " is exempt" + on + ", it may write although the store is behind,";
+            effect = " is exempt" + onStore + ", it may write although the store is behind,";
         } else {
-            what = rule.text("App") + " is throttled" + on + (ratio == 1 ? "" : " by " + Words.percent(ratio));
+            effect = " is throttled" + onStore + (ratio == 1 ? "" : " by " + Words.percent(ratio));
         }
-        return what
-                + (until == null ? ", without an end" : " until " + Words.time(until.longValue()))
-                + Words.origin(rule.text("By"), rule.text("Reason"));
+        return rule.name()
+                + effect
+                + (rule.expiryMillis() == null ? ", without an end" : " until " + Words.time(rule.expiryMillis()))
+                + Words.origin(Words.orEmpty(rule.by()), Words.orEmpty(rule.reason()));
     }
 
     /** Returns the node's recent events, newest first. */
-    List<Fields> events() {
+    List<EventLine> events() {
         return events;
     }
 
     /** Returns the time of the node's latest message in epoch milliseconds, by the node's clock. */
-    long now() {
-        return (long) head.number("Now", 0);
+    long nowMillis() {
+        return nowMillis;
     }
 
     /**
      * The status of one store, for display. Immutable.
      *
-     * @param fields the store's fields as the node reported them
-     * @param past the highest load in each 5-second step, by the step's end in epoch milliseconds; null if a value was
-     *     missing
+     * @param status the store's state as the node last reported it
+     * @param loadHistory the highest load in each 5-second step, by the step's end in epoch milliseconds; null if a
+     *     value was missing
      */
-    public record Store(Fields fields, NavigableMap<Long, @Nullable Double> past) {
+    public record Store(StoreStatus status, NavigableMap<Long, @Nullable Double> loadHistory) {
         private static final long STEP_MILLIS = 5_000;
         private static final int STEPS = 180;
-        private static final int MOST_APPS = 3;
-        private static final String LEVELS = "▁▂▃▄▅▆";
+        private static final int MAX_LISTED_APPS = 3;
+        private static final String CHART_BARS = "▁▂▃▄▅▆";
 
-        static Store of(Fields fields) {
-            NavigableMap<Long, @Nullable Double> past = new TreeMap<>();
-            List<@Nullable Double> loads = fields.numbers("Past");
-            Double end = fields.number("PastTo");
+        static Store of(StoreStatus status) {
+            NavigableMap<Long, @Nullable Double> loadHistory = new TreeMap<>();
+            List<@Nullable Double> loads = status.recentLoads().loads();
+            Long end = status.recentLoads().endMillis();
             for (int i = 0; i < loads.size() && end != null; i++) {
-                past.put(end.longValue() - (loads.size() - 1 - i) * STEP_MILLIS, loads.get(i));
+                loadHistory.put(end - (loads.size() - 1 - i) * STEP_MILLIS, loads.get(i));
             }
-            return new Store(fields, past);
+            return new Store(status, loadHistory);
         }
 
         /**
          * Merges a newer report of the store into this one. An update carries only the new part of the load history.
          */
         Store mergeUpdate(Store newer) {
-            NavigableMap<Long, @Nullable Double> all = new TreeMap<>(past);
-            all.putAll(newer.past);
+            NavigableMap<Long, @Nullable Double> all = new TreeMap<>(loadHistory);
+            all.putAll(newer.loadHistory);
             while (all.size() > STEPS) {
                 all.pollFirstEntry();
             }
-            return new Store(newer.fields, all);
+            return new Store(newer.status, all);
         }
 
         public String name() {
-            return JobFlags.displayName(fields.text("Name"));
+            return JobFlags.displayName(status.name());
         }
 
         boolean acceptsWrites() {
-            return fields.text("Reason").equals("OK");
+            return status.reason().equals("OK");
         }
 
         /** Whether the store's metric is back within its threshold, but not yet for long enough to allow writes. */
         private boolean isRecovering() {
-            return fields.text("Reason").equals("RECOVERING");
+            return status.reason().equals("RECOVERING");
         }
 
         /** Returns the store's load: its metric value as a multiple of the threshold. */
-        String load() {
-            Double load = fields.number("Load");
+        String formatLoad() {
+            Double load = status.load();
             return load == null ? "" : Words.tenths(load);
         }
 
@@ -190,13 +210,13 @@ public final class NodeStatus {
          * Draws the last 15 minutes of load as a sparkline of maximums. A full block is above the threshold, a cross is
          * a missing value.
          */
-        String chart(int columns) {
+        String drawLoadChart(int columns) {
             StringBuilder chart = new StringBuilder();
-            long end = past.isEmpty() ? 0 : past.lastKey();
+            long end = loadHistory.isEmpty() ? 0 : loadHistory.lastKey();
             long span = STEPS * STEP_MILLIS / columns;
             for (long from = end - columns * span; from < end; from += span) {
-                chart.append(
-                        chartSymbol(past.subMap(from, false, from + span, true).values()));
+                chart.append(chartSymbol(
+                        loadHistory.subMap(from, false, from + span, true).values()));
             }
             return chart.toString();
         }
@@ -209,60 +229,63 @@ public final class NodeStatus {
                 }
                 worst = Math.max(worst, load);
             }
-            return loads.isEmpty() ? ' ' : worst > 1 ? '█' : LEVELS.charAt((int) (worst * (LEVELS.length() - 1)));
+            return loads.isEmpty()
+                    ? ' '
+                    : worst > 1 ? '█' : CHART_BARS.charAt((int) (worst * (CHART_BARS.length() - 1)));
         }
 
-        String value() {
-            return Words.amount(fields.number("Value"), fields.text("Unit"));
+        String formatValue() {
+            return Words.amount(status.value(), Words.orEmpty(status.unit()));
         }
 
-        String threshold() {
-            Double threshold = fields.number("Threshold");
-            return threshold == null ? "" : Words.threshold(threshold, fields.text("Unit"));
+        String formatThreshold() {
+            Double threshold = status.threshold();
+            return threshold == null ? "" : Words.threshold(threshold, Words.orEmpty(status.unit()));
         }
 
         /**
          * Returns why the store refuses writes: the host and its failure, or else the store's message. Empty if writes
          * are allowed.
          */
-        String cause() {
+        String describeCause() {
             if (acceptsWrites()) {
                 return "";
             }
             if (isRecovering()) {
-                return fields.text("Message");
+                return status.message();
             }
-            String host = fields.text("Host");
-            String cause = (host + " " + fields.text("Failure")).strip();
-            String detail = fields.all("Hosts").stream()
-                    .filter(each -> each.text("Name").equals(host))
+            String host = Words.orEmpty(status.host());
+            String cause = (host + " " + Words.orEmpty(status.failure())).strip();
+            String detail = status.hosts().stream()
+                    .filter(row -> row.name().equals(host))
                     .findFirst()
-                    .orElse(new Fields())
-                    .text("Detail");
-            return cause.isEmpty() ? fields.text("Message") : cause + (detail.isEmpty() ? "" : " (" + detail + ")");
+                    .map(HostRow::detail)
+                    .orElse("");
+            return cause.isEmpty() ? status.message() : cause + (detail.isEmpty() ? "" : " (" + detail + ")");
         }
 
         /**
          * Lists the apps that wait for this store, the most active first, and then the throttled apps. A long list is
          * shortened.
          */
-        String waiting() {
+        String describeWaitingApps() {
             List<String> apps = Stream.concat(
-                            fields.texts("Waiting").stream(),
-                            fields.texts("Held").stream().map(app -> app + " (by a rule)"))
+                            status.waitingApps().stream(),
+                            status.throttledApps().stream().map(app -> app + " (by a rule)"))
                     .toList();
-            return apps.size() <= MOST_APPS
+            return apps.size() <= MAX_LISTED_APPS
                     ? String.join(", ", apps)
                     : apps.getFirst() + ", " + apps.get(1) + " and " + (apps.size() - 2) + " more";
         }
 
-        String sentence() {
+        String describeInOneSentence() {
             if (acceptsWrites()) {
                 return name() + " takes writes.";
             }
-            String why = fields.has("Value") && !isRecovering()
-                    ? fields.text("Host") + " is at " + value() + ", the threshold is " + threshold()
-                    : cause();
+            String why = status.value() != null && !isRecovering()
+                    ? Words.orEmpty(status.host()) + " is at " + formatValue() + ", the threshold is "
+                            + formatThreshold()
+                    : describeCause();
             return name() + " refuses writes: " + why + ".";
         }
     }

@@ -1,7 +1,7 @@
 package dev.freno.cli.status;
 
 import dev.freno.cli.terminal.Words;
-import dev.freno.server.net.Fields;
+import dev.freno.server.responses.ReloadStatus;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,8 +13,8 @@ public final class ReloadMessages {
      * Returns one line about a rejected reload and about keys that need a restart; empty if the configuration is fully
      * applied.
      */
-    public static String summaryLine(Fields configuration) {
-        List<String> refused = configuration.texts("Refused");
+    public static String summaryLine(ReloadStatus configuration) {
+        List<String> refused = configuration.refused();
         List<String> sentences = new ArrayList<>();
         if (!refused.isEmpty()) {
             int more = refused.size() - 1;
@@ -36,10 +36,10 @@ public final class ReloadMessages {
      *
      * @param changedMillis the latest modification time of the configuration files
      */
-    public static String describeUnapplied(Fields configuration, long changedMillis) {
-        Double read = configuration.number("ReadAt");
-        List<String> refused = configuration.texts("Refused");
-        if (read != null && read != 0 && read < changedMillis) {
+    public static String describeUnapplied(ReloadStatus configuration, long changedMillis) {
+        Long readAt = configuration.readAtMillis();
+        List<String> refused = configuration.refused();
+        if (readAt != null && readAt != 0 && readAt < changedMillis) {
             return ". The running node has not read it yet, and does within seconds";
         }
         if (!refused.isEmpty()) {
@@ -53,14 +53,14 @@ public final class ReloadMessages {
     /**
      * Returns " at TIME" for the moment since which the running configuration differs from the files; empty if unknown.
      */
-    private static String formatSince(Fields configuration) {
-        Double since = configuration.number("Since");
-        return since == null ? "" : " at " + Words.time(since.longValue());
+    private static String formatSince(ReloadStatus configuration) {
+        Long since = configuration.sinceMillis();
+        return since == null ? "" : " at " + Words.time(since);
     }
 
     /** Returns a sentence that lists the changed configuration keys that need a restart; empty if there are none. */
-    public static String describePendingRestart(Fields configuration) {
-        List<String> keys = configuration.texts("AfterRestart");
+    public static String describePendingRestart(ReloadStatus configuration) {
+        List<String> keys = configuration.afterRestart();
         return keys.isEmpty() ? "" : "Changed on the disk, in force after a restart: " + String.join(", ", keys);
     }
 }

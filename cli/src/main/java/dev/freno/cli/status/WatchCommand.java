@@ -25,22 +25,22 @@ import picocli.CommandLine.Option;
 @Command(description = "Follow the status in the terminal.")
 public final class WatchCommand extends NodeCommand {
     /** The read timeout of the event stream. A healthy node sends an update every second. */
-    private static final Duration SILENCE = Duration.ofSeconds(10);
+    private static final Duration STREAM_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final String DATA = "data:";
+    private static final String DATA_PREFIX = "data:";
 
     @Option(names = "--plain", description = "Print plain lines, even on a terminal.")
     private boolean plain;
 
     @Override
     protected int run(NodeClient node) throws IOException, InterruptedException {
-        NodeStatus now = new NodeStatus();
-        now.applyMessage(node.read("/now"));
+        NodeStatus nodeStatus = new NodeStatus();
+        nodeStatus.applyMessage(node.read("/now"));
         try (Terminal terminal = Terminal.standard(plain, System.getenv())) {
             View view = new View(terminal);
-            view.show(now, null);
+            view.show(nodeStatus, null);
             while (!terminal.isGone()) {
-                view.show(now, follow(node, now, view));
+                view.show(nodeStatus, follow(node, nodeStatus, view));
                 TimeUnit.SECONDS.sleep(1);
             }
             return FINE;
@@ -48,28 +48,28 @@ public final class WatchCommand extends NodeCommand {
     }
 
     /** Displays the node's event stream until the stream ends, and returns the reason why it ended. */
-    private static String follow(NodeClient node, NodeStatus now, View view) {
+    private static String follow(NodeClient node, NodeStatus nodeStatus, View view) {
         try (BufferedReader lines = new BufferedReader(
-                new InputStreamReader(node.follow("/events/stream", SILENCE), StandardCharsets.UTF_8))) {
-            return follow(lines, SILENCE, now, view);
+                new InputStreamReader(node.follow("/events/stream", STREAM_TIMEOUT), StandardCharsets.UTF_8))) {
+            return follow(lines, STREAM_TIMEOUT, nodeStatus, view);
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
     }
 
     /**
-     * Displays updates until the stream ends or carries only keep-alive lines for {@code silence}, and returns the
+     * Displays updates until the stream ends or carries only keep-alive lines for {@code timeout}, and returns the
      * reason.
      */
-    static String follow(BufferedReader lines, Duration silence, NodeStatus now, View view) throws IOException {
+    static String follow(BufferedReader lines, Duration timeout, NodeStatus nodeStatus, View view) throws IOException {
         long lastMessageNanos = System.nanoTime();
         for (String line = lines.readLine(); line != null && !view.terminal.isGone(); line = lines.readLine()) {
-            Fields message = line.startsWith(DATA) ? Fields.of(line.substring(DATA.length())) : null;
+            Fields message = line.startsWith(DATA_PREFIX) ? Fields.of(line.substring(DATA_PREFIX.length())) : null;
             if (message != null) {
                 lastMessageNanos = System.nanoTime();
-                now.applyMessage(message);
-                view.show(now, null);
-            } else if (System.nanoTime() - lastMessageNanos > silence.toNanos()) {
+                nodeStatus.applyMessage(message);
+                view.show(nodeStatus, null);
+            } else if (System.nanoTime() - lastMessageNanos > timeout.toNanos()) {
                 return "the node answers, but shows nothing new; its log has the reason";
             }
         }
@@ -81,9 +81,9 @@ public final class WatchCommand extends NodeCommand {
      */
     static final class View {
         /** The minimum terminal width, in columns, at which the column BECAUSE OF is shown. */
-        private static final int WIDE = 100;
+        private static final int MIN_COLUMNS_FOR_CAUSE = 100;
 
-        private static final int PAST_COLUMNS = 15;
+        private static final int CHART_COLUMNS = 15;
         private static final int NAME_COLUMNS = 20;
 
         private final Terminal terminal;
@@ -100,90 +100,97 @@ public final class WatchCommand extends NodeCommand {
         /**
          * Displays the node's current status.
          *
-         * @param lost the reason why updates have stopped; null while they arrive
+         * @param disconnectReason the reason why updates have stopped; null while they arrive
          */
-        void show(NodeStatus now, @Nullable String lost) {
-            String news = lost == null ? "" : "No news since " + Words.time(now.now()) + ": " + lost;
+        void show(NodeStatus nodeStatus, @Nullable String disconnectReason) {
+            String staleNotice = disconnectReason == null
+                    ? ""
+                    : "No news since " + Words.time(nodeStatus.nowMillis()) + ": " + disconnectReason;
             if (terminal.isLive()) {
-                terminal.redraw(renderScreen(now, news));
-            } else if (lost == null && now.hasLeader()) {
+                terminal.redraw(renderScreen(nodeStatus, staleNotice));
+            } else if (disconnectReason == null && nodeStatus.hasLeader()) {
                 lastPrinted.remove("");
-                for (NodeStatus.Store store : now.stores()) {
-                    String waiting = store.waiting().isEmpty() ? "" : " Waiting: " + store.waiting() + ".";
+                for (NodeStatus.Store store : nodeStatus.stores()) {
+                    String waiting = store.describeWaitingApps().isEmpty()
+                            ? ""
+                            : " Waiting: " + store.describeWaitingApps() + ".";
                     String state = store.acceptsWrites() + waiting;
                     if (!state.equals(lastPrinted.put(store.name(), state))) {
-                        terminal.say(Words.time(now.now()) + "  " + store.sentence() + waiting);
+                        terminal.say(
+                                Words.time(nodeStatus.nowMillis()) + "  " + store.describeInOneSentence() + waiting);
                     }
                 }
             } else {
-                String why = lost == null ? now.headline() : news;
+                String why = disconnectReason == null ? nodeStatus.headline() : staleNotice;
                 if (!why.equals(lastPrinted.get(""))) {
-                    terminal.say(lost == null ? Words.time(now.now()) + "  " + why + "." : why);
+                    terminal.say(
+                            disconnectReason == null ? Words.time(nodeStatus.nowMillis()) + "  " + why + "." : why);
                 }
-                if (lost == null) {
-                    lastPrinted.clear(); // Once somebody leads, each store is told anew.
+                if (disconnectReason == null) {
+                    lastPrinted.clear(); // so that every store is printed again when the group has a leader
                 }
                 lastPrinted.put("", why);
             }
         }
 
         /** Lays out the screen: stores get most of the rows, rules at most a quarter, and events the rest. */
-        private List<String> renderScreen(NodeStatus now, String lost) {
+        private List<String> renderScreen(NodeStatus nodeStatus, String staleNotice) {
             WindowSize window = terminal.size();
             List<String> lines = new ArrayList<>();
             lines.add(
-                    lost.isEmpty()
-                            ? terminal.paint(Colour.BOLD, now.headline()) + "  "
-                                    + terminal.paint(Colour.GREY, Words.time(now.now()))
-                            : terminal.paint(Colour.YELLOW, lost));
-            String notInForce = ReloadMessages.summaryLine(now.configuration());
-            if (!notInForce.isEmpty()) {
-                lines.add(terminal.paint(Colour.YELLOW, notInForce));
+                    staleNotice.isEmpty()
+                            ? terminal.paint(Colour.BOLD, nodeStatus.headline()) + "  "
+                                    + terminal.paint(Colour.GREY, Words.time(nodeStatus.nowMillis()))
+                            : terminal.paint(Colour.YELLOW, staleNotice));
+            String reloadWarning = ReloadMessages.summaryLine(nodeStatus.configuration());
+            if (!reloadWarning.isEmpty()) {
+                lines.add(terminal.paint(Colour.YELLOW, reloadWarning));
             }
             lines.add("");
             int room = window.rows() - lines.size() - 1;
-            List<String> rules = now.rules();
+            List<String> rules = nodeStatus.describeRules();
             int ruleLines = Math.min(rules.size(), Math.max(1, room / 4));
             int storeLines = Math.max(2, room - (ruleLines == 0 ? 0 : ruleLines + 1));
-            addTruncated(lines, renderStores(now, window.columns() >= WIDE), storeLines, "stores");
+            addTruncated(
+                    lines, renderStores(nodeStatus, window.columns() >= MIN_COLUMNS_FOR_CAUSE), storeLines, "stores");
             if (!rules.isEmpty()) {
                 lines.add("");
                 addTruncated(lines, rules, ruleLines, "rules");
             }
             int left = window.rows() - lines.size() - 2;
-            if (left > 0 && !now.events().isEmpty()) {
+            if (left > 0 && !nodeStatus.events().isEmpty()) {
                 lines.add("");
-                now.events().stream()
+                nodeStatus.events().stream()
                         .limit(left)
                         .forEach(event -> lines.add(terminal.paint(Colour.GREY, NodeStatus.formatEvent(event))));
             }
             return lines;
         }
 
-        private static void addTruncated(List<String> lines, List<String> all, int most, String what) {
-            if (all.size() <= most) {
+        private static void addTruncated(List<String> lines, List<String> all, int maxLines, String what) {
+            if (all.size() <= maxLines) {
                 lines.addAll(all);
             } else {
-                lines.addAll(all.subList(0, most - 1));
-                lines.add("… and " + (all.size() - most + 1) + " more " + what);
+                lines.addAll(all.subList(0, maxLines - 1));
+                lines.add("… and " + (all.size() - maxLines + 1) + " more " + what);
             }
         }
 
-        private List<String> renderStores(NodeStatus now, boolean wide) {
+        private List<String> renderStores(NodeStatus nodeStatus, boolean wide) {
             Table table = new Table("STORE", "WRITES", "LAST 15 MIN", "LOAD", "WAITING", wide ? "BECAUSE OF" : "");
-            for (NodeStatus.Store store : now.stores()) {
+            for (NodeStatus.Store store : nodeStatus.stores()) {
                 table.add(
                         Terminal.shortened(store.name(), NAME_COLUMNS),
-                        now.describeWrites(store),
-                        store.chart(PAST_COLUMNS),
-                        store.load(),
-                        store.waiting(),
-                        wide ? store.cause() : "");
+                        nodeStatus.describeWrites(store),
+                        store.drawLoadChart(CHART_COLUMNS),
+                        store.formatLoad(),
+                        store.describeWaitingApps(),
+                        wide ? store.describeCause() : "");
             }
             List<String> lines = new ArrayList<>(table.lines());
             lines.set(0, terminal.paint(Colour.GREY, lines.getFirst()));
             for (int i = 1; i < lines.size(); i++) {
-                if (!now.stores().get(i - 1).acceptsWrites()) {
+                if (!nodeStatus.stores().get(i - 1).acceptsWrites()) {
                     lines.set(i, terminal.paint(Colour.RED, lines.get(i)));
                 }
             }

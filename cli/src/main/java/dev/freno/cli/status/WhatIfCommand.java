@@ -7,6 +7,10 @@ import dev.freno.cli.request.NodeRequest;
 import dev.freno.cli.terminal.Table;
 import dev.freno.cli.terminal.Words;
 import dev.freno.server.net.Fields;
+import dev.freno.server.responses.MetricHistory;
+import dev.freno.server.responses.MissingRange;
+import dev.freno.server.responses.WhatIfResponse;
+import dev.freno.server.responses.WhatIfResponse.SimulatedApp;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
@@ -31,7 +35,7 @@ import picocli.CommandLine.ParameterException;
             "       ${COMMAND-FULL-NAME} -s STORE --suggest [OPTIONS]"
         })
 public final class WhatIfCommand extends NodeCommand.Request {
-    private static final int MOST_APPS = 20;
+    private static final int MAX_LISTED_APPS = 20;
 
     /** The resolution of a node's metric history. For a coarser step, the node returns only the maximum. */
     private static final long STEP_MILLIS = 10_000;
@@ -40,10 +44,10 @@ public final class WhatIfCommand extends NodeCommand.Request {
      * The steps per history request. This keeps a request below three hours, above which nodes limit concurrent
      * queries.
      */
-    private static final long MOST_STEPS = 1_000;
+    private static final long MAX_STEPS_PER_REQUEST = 1_000;
 
     private static final double PERCENTILE = 0.99;
-    private static final MathContext DIGITS = new MathContext(2, RoundingMode.UP);
+    private static final MathContext SUGGESTION_ROUNDING = new MathContext(2, RoundingMode.UP);
 
     @Option(
             names = {"-s", "--store"},
@@ -91,22 +95,23 @@ public final class WhatIfCommand extends NodeCommand.Request {
         return target();
     }
 
+    /** Returns the 99th percentile of the metric's recorded values above 0, rounded up to two significant digits. */
     private String suggestThreshold(NodeClient node) throws IOException {
         List<Double> values = new ArrayList<>();
         String name = metric;
         long to = Math.ceilDiv(Instant.now().toEpochMilli(), STEP_MILLIS) * STEP_MILLIS;
-        for (long left = Math.ceilDiv(since.toMillis(), STEP_MILLIS); left > 0; left -= MOST_STEPS) {
-            long steps = Math.min(left, MOST_STEPS);
+        for (long left = Math.ceilDiv(since.toMillis(), STEP_MILLIS); left > 0; left -= MAX_STEPS_PER_REQUEST) {
+            long steps = Math.min(left, MAX_STEPS_PER_REQUEST);
             long from = to - steps * STEP_MILLIS;
-            NodeRequest past = JobFlags.storeTarget("/history/stores", store)
+            NodeRequest request = JobFlags.storeTarget("/history/stores", store)
                     .with("from", from)
                     .with("to", to)
                     .with("points", steps)
                     .with("hosts", false);
-            for (Fields series : node.read(past.toString()).all("Metrics")) {
-                name = name == null ? series.text("Name") : name;
-                if (series.text("Name").equals(name)) {
-                    series.numbers("Values").stream()
+            for (MetricHistory series : MetricHistory.readAll(node.read(request.toString()))) {
+                name = name == null ? series.name() : name;
+                if (series.name().equals(name)) {
+                    series.values().stream()
                             .filter(value -> value != null && value > 0)
                             .forEach(values::add);
                 }
@@ -120,61 +125,52 @@ public final class WhatIfCommand extends NodeCommand.Request {
                             + " in this time, so there is nothing to go by");
         }
         values.sort(null);
-        double usual = values.get((int) Math.ceil(PERCENTILE * values.size()) - 1);
-        return new BigDecimal(usual).round(DIGITS).toPlainString();
+        double percentile = values.get((int) Math.ceil(PERCENTILE * values.size()) - 1);
+        return new BigDecimal(percentile).round(SUGGESTION_ROUNDING).toPlainString();
     }
 
     @Override
     protected void show(Fields answer, PrintWriter out) {
-        String from = answer.text("From");
-        long span = Words.millis(answer.text("To")) - Words.millis(from);
-        String name = answer.text("Metric");
-        out.println(store + " with a threshold of " + formatThreshold(answer, "Threshold")
-                + (answer.has("InForce") ? " instead of " + formatThreshold(answer, "InForce") : "")
-                + (name.equals("default") ? "" : " for " + name) + ", in the last "
-                + Words.span(span).replace(" 00 min", "") + ":");
+        WhatIfResponse result = WhatIfResponse.read(answer);
+        long fromMillis = Words.millis(result.from());
+        String unit = Words.orEmpty(result.unit());
+        Double recordedThreshold = result.recordedThreshold();
+        out.println(store + " with a threshold of " + Words.threshold(result.threshold(), unit)
+                + (recordedThreshold == null ? "" : " instead of " + Words.threshold(recordedThreshold, unit))
+                + (result.metric().equals("default") ? "" : " for " + result.metric()) + ", in the last "
+                + Words.span(Words.millis(result.to()) - fromMillis).replace(" 00 min", "") + ":");
         out.println();
-        List<Fields> apps = answer.all("Apps");
-        if (apps.isEmpty()) {
-            out.println(answer.text("Text"));
+        if (result.apps().isEmpty()) {
+            out.println(result.text());
         } else {
-            printApps(apps, out);
+            printApps(result.apps(), out);
             out.println();
-            out.println(answer.text("BoundText"));
+            out.println(result.boundText());
         }
-        String recordedFrom = answer.text("KnownFrom");
-        if (!recordedFrom.isEmpty()
-                && Words.millis(recordedFrom) - Words.millis(from)
+        String recordedFrom = result.recordedFrom();
+        if (recordedFrom != null
+                && Words.millis(recordedFrom) - fromMillis
                         > Duration.ofMinutes(1).toMillis()) {
             out.println("Nothing is known before " + Words.time(Words.millis(recordedFrom)) + ".");
         }
-        for (Fields node : answer.all("Missing")) {
-            err().println("warning: " + node.text("Node") + " " + node.text("Why") + ": what only it knows is missing");
+        for (MissingRange missing : result.missing()) {
+            err().println("warning: " + missing.node() + " " + missing.why() + ": what only it knows is missing");
         }
     }
 
-    private static void printApps(List<Fields> apps, PrintWriter out) {
+    private static void printApps(List<SimulatedApp> apps, PrintWriter out) {
         Table table = new Table("APP", "HELD FOR", "INSTEAD OF", "AT A STRETCH", "CAUSE");
-        for (Fields app : apps.subList(0, Math.min(MOST_APPS, apps.size()))) {
-            Fields wouldBe = app.fields("WouldBe");
+        for (SimulatedApp app : apps.subList(0, Math.min(MAX_LISTED_APPS, apps.size()))) {
             table.add(
-                    app.text("App"),
-                    formatDuration(wouldBe, "HeldMillis"),
-                    formatDuration(app.fields("Was"), "HeldMillis"),
-                    formatDuration(wouldBe, "LongestMillis"),
-                    wouldBe.text("Cause"));
+                    app.app(),
+                    Words.span(app.simulated().totalMillis()),
+                    Words.span(app.recorded().totalMillis()),
+                    Words.span(app.simulated().longestMillis()),
+                    app.simulated().cause());
         }
         table.print(out);
-        if (apps.size() > MOST_APPS) {
-            out.println("and " + (apps.size() - MOST_APPS) + " more, which --json shows");
+        if (apps.size() > MAX_LISTED_APPS) {
+            out.println("and " + (apps.size() - MAX_LISTED_APPS) + " more, which --json shows");
         }
-    }
-
-    private static String formatDuration(Fields held, String key) {
-        return Words.span((long) held.number(key, 0));
-    }
-
-    private static String formatThreshold(Fields answer, String key) {
-        return Words.threshold(answer.number(key, 0), answer.text("Unit"));
     }
 }

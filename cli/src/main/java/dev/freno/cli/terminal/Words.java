@@ -44,6 +44,11 @@ public final class Words {
                 : (number(value) + " " + unit).stripTrailing();
     }
 
+    /** Returns the text, or "" for null, so that a field which a node has omitted is printed as nothing. */
+    public static String orEmpty(@Nullable String text) {
+        return text == null ? "" : text;
+    }
+
     public static String tenths(double value) {
         return Double.toString(Math.round(value * 10) / 10.0);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.freno.cli.FakeFreno;
 import dev.freno.server.access.LocalAccess;
+import dev.freno.server.responses.GroupResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -31,8 +32,9 @@ class GroupCommandTest {
     }
 
     private static int nodes(String... flags) {
-        return GroupCommand.askNode(CommandLine.populateCommand(new NodeFlags(), flags))
-                .all("Nodes")
-                .size();
+        GroupResponse response = GroupCommand.fetchFromLocalNode(CommandLine.populateCommand(new NodeFlags(), flags));
+        return response == null || response.raftPeers() == null
+                ? 0
+                : response.raftPeers().size();
     }
 }

@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Servers that take connections, and then do not answer: freno neither waits forever nor fills them with its sessions. */
 @Tag("patient")
 class HangingServersIT {
-    /** What docs/databases.md promises. */
+    /**
+     * The most sessions while probes hang. That is fewer than the 5 that docs/databases.md asks for, because these tests
+     * neither reload the configuration nor reach the primary at a second address.
+     */
     private static final long MOST_SESSIONS = 3;
 
     /** A question is given up, and the next one asked, after less than the usual second. */

@@ -37,137 +37,137 @@ public final class ConfigKeys {
      */
     private static final List<Table> CORE_TABLES = List.of(
             table("node", "", """
-                ListenPort | integer, 0–65535 | 8087 | original | port for HTTP; 0 lets the system choose, for a node without a group
-                ListenHost | string | "" | protects | address for HTTP; empty for all interfaces
-                HttpAdvertise | string: `host`, `host:port` | "" | | where other nodes reach this node's HTTP; by default the host of `RaftBind`, or the host name with a MySQL backend
-                FollowerRequests | `forward`, `refuse` | "forward" | | whether a node that does not lead passes checks and commands to the leader, or refuses them and names it
-                StandbyProbeMillis | integer, 10–60000 | 1000 | | shortest time between two readings of a metric from a host [while another node leads](#nodes-that-do-not-lead)
-                DefaultThrottleTTLMinutes | integer, 0–5256000 | 60 | original | how long a throttle without a TTL lasts; 0 for no end
-                HistoryHours | integer, 0–8784 | 48 | | how long [the past](#the-recorded-past) is kept; with 0, only events, for an hour, in memory
-                EnableProfiling | boolean | false | original | accepted, without effect
+                ListenPort | integer, 0–65535 | 8087 | original | TCP port of the HTTP API. With 0, the operating system picks a free port, which is meant for a node without a group
+                ListenHost | string | "" | protects | address on which the HTTP API listens; empty for all interfaces
+                HttpAdvertise | string: `host`, `host:port` | "" | | address at which other nodes reach this node's HTTP API; by default the host of `RaftBind`, or with a MySQL backend the machine's host name
+                FollowerRequests | `forward`, `refuse` | "forward" | | whether a follower forwards checks and commands to the leader, or refuses them with an answer that names the leader
+                StandbyProbeMillis | integer, 10–60000 | 1000 | | shortest time between two probes of a host for the same metric [while this node is a follower](#nodes-that-do-not-lead)
+                DefaultThrottleTTLMinutes | integer, 0–5256000 | 60 | original | how long a throttle lasts if it is set without a TTL; with 0, such a throttle never expires
+                HistoryHours | integer, 0–8784 | 48 | | how long the [recorded history](#the-recorded-past) is kept. With 0, the node keeps only events, in memory, for an hour
+                EnableProfiling | boolean | false | original | accepted for compatibility with the original freno; has no effect
                 """),
             table("access", "", """
-                Anonymous | `none`, `ask`, `observe`, `operate`, `administer` | "operate" | live, protects | what clients without a login may do
-                AccessFile | string | "" | live, protects | a file with the next three keys and `tls_server_config`; its name is relative to the file that contains this key
-                basic_auth_users | object | | live | people: a bcrypt hash, or an object with `password` and `level` ("operate")
-                tokens | object | | live | programs: the SHA-256 of a token in hex, or an object with `sha256`, `level` ("ask") and `apps` (all)
-                client_certificates | object | | live | common names of client certificates: a level, or an object with `level` ("ask")
-                tls_server_config | object | | protects | [TLS for clients](security.md#tls-for-clients), as for Prometheus; file names are relative to the file that contains them
-                tls_server_config.cert_file | string | | | PEM: certificate chain of the node
-                tls_server_config.key_file | string | | | PEM: its key in PKCS #8
-                tls_server_config.client_ca_file | string | "" | protects | PEM: CAs that sign client certificates
+                Anonymous | `none`, `ask`, `observe`, `operate`, `administer` | "operate" | live, protects | access level of clients that do not log in
+                AccessFile | string | "" | live, protects | path of a separate file with the next three keys and `tls_server_config`, relative to the file that sets `AccessFile`
+                basic_auth_users | object | | live | logins of people, by user name. Each is a bcrypt hash of the password, or an object with `password` and `level` (default "operate")
+                tokens | object | | live | tokens of programs, by name. Each is the token's SHA-256 in hex, or an object with `sha256`, `level` (default "ask") and `apps` (default: all apps)
+                client_certificates | object | | live | accepted client certificates, by common name. Each is an access level, or an object with `level` (default "ask")
+                tls_server_config | object | | protects | [TLS for clients](security.md#tls-for-clients), in the format that Prometheus uses. Paths are relative to the file that contains them
+                tls_server_config.cert_file | string | | | PEM file with the node's certificate chain
+                tls_server_config.key_file | string | | | PEM file with the node's private key, in PKCS #8
+                tls_server_config.client_ca_file | string | "" | protects | PEM file with the CAs that sign client certificates
                 tls_server_config.client_auth_type | `NoClientCert`, `VerifyClientCertIfGiven`, `RequireAndVerifyClientCert` | "NoClientCert" | protects | whether clients need a certificate
-                tls_server_config.min_version | `TLS12`, `TLS13` | "TLS12" | protects | oldest version of TLS
-                Hosts | list of strings | [] | | names of the node: reports and commands under others are [refused](security.md#other-web-sites); empty for any name
-                MutatingGet | boolean | true | protects | whether commands can be sent with GET and HEAD, as clients of the original do, or only with [POST and DELETE](http.md#control)
-                TrustedProxies | list of strings | [] | | addresses and networks, such as `10.0.0.0/8`, whose `X-Forwarded-For` freno believes; `/recent-apps` shows it from any client
+                tls_server_config.min_version | `TLS12`, `TLS13` | "TLS12" | protects | oldest TLS version that the node accepts
+                Hosts | list of strings | [] | | host names of the node. Requests for reports, and commands, with another name in the `Host` header are [refused](security.md#other-web-sites); empty to accept any name
+                MutatingGet | boolean | true | protects | whether commands can be sent with GET and HEAD, as clients of the original freno do, or only with [POST and DELETE](http.md#control)
+                TrustedProxies | list of strings | [] | | addresses and networks, such as `10.0.0.0/8`, of proxies whose `X-Forwarded-For` header freno trusts. `/recent-apps` shows that header from any client
                 """),
             table("group", "", """
-                RaftDataDir | string | | original | directory of the rules, for freno's user only; in a container, a volume. By default `$XDG_STATE_HOME/freno`, `~/.local/state/freno`, or for root `/var/lib/freno`. The systemd unit can write to another one only if `ReadWritePaths=` names it
-                RaftBind | string: `host:port` | "127.0.0.1:10008" | original | raft address of this node, and its name in the group
-                RaftNodes | list of strings | [] | original | all members, including this node, at most 15; empty for a single node
-                DefaultRaftPort | integer, 0–65535 | 0 | original | port for addresses in these two keys that have none
-                GroupSecret | string, or list of two | | original, protects | the output of `freno group secret`, which [protects the connections between the nodes](security.md#between-nodes); two [while it is changed](high-availability.md#the-secret-of-the-group)
-                RaftTLS | object | | protects | your own certificates for the raft port, instead of those from `GroupSecret`; the first three keys are required
-                RaftTLS.Certificate | string | "" | | PEM: certificate chain of this node
-                RaftTLS.Key | string | "" | | PEM: its key in PKCS #8
-                RaftTLS.CA | string | "" | | PEM: CAs that sign the certificates of all nodes
-                RaftTLS.Mutual | boolean | true | | whether nodes that connect need a certificate, too; `false` needs `RaftInsecure` if others can reach the port
+                RaftDataDir | string | | original | directory in which the node stores throttles and other rules. Only freno's user should have access; in a container, use a volume. By default `$XDG_STATE_HOME/freno`, `~/.local/state/freno`, or for root `/var/lib/freno`. The systemd unit can write to another directory only if `ReadWritePaths=` names it
+                RaftBind | string: `host:port` | "127.0.0.1:10008" | original | raft address of this node, which is also the node's name in the group
+                RaftNodes | list of strings | [] | original | raft addresses of all members of the group, including this node, at most 15; empty for a single node
+                DefaultRaftPort | integer, 0–65535 | 0 | original | port for addresses in `RaftBind` and `RaftNodes` that have no port
+                GroupSecret | string, or list of two | | original, protects | the output of `freno group secret`, which [protects the connections between the nodes](security.md#between-nodes). List two secrets [while you rotate the secret](high-availability.md#the-secret-of-the-group)
+                RaftTLS | object | | protects | your own certificates for the raft port, instead of those derived from `GroupSecret`; `Certificate`, `Key` and `CA` are required
+                RaftTLS.Certificate | string | "" | | PEM file with this node's certificate chain
+                RaftTLS.Key | string | "" | | PEM file with this node's private key, in PKCS #8
+                RaftTLS.CA | string | "" | | PEM file with the CAs that sign the certificates of all nodes
+                RaftTLS.Mutual | boolean | true | | whether a connecting node must present a certificate, too; `false` requires `RaftInsecure` if other machines can reach the raft port
                 RaftInsecure | boolean | false | original | `true` gives everybody who reaches the raft port [control over the group](security.md#between-nodes)
                 ForceLeadership | boolean | false | | `true` makes this node answer as leader in an [emergency](high-availability.md#in-an-emergency)
                 BackendMySQLHost | string | "" | original | host of the [MySQL backend](mysql-backend.md), without a port
-                BackendMySQLPort | integer, 1–65535 | 3306 | original | its port
-                BackendMySQLSchema | string | "" | original | schema with freno's tables; required with a host
-                BackendMySQLUser | string | "" | original | account
-                BackendMySQLPassword | string | "" | original | password
-                BackendMySQLCollation | string | "" | original | collation of the session; empty for that of utf8mb4
-                BackendMySQLTLS | object | | protects | like [`TLS`](#connections-to-databases) of stores
+                BackendMySQLPort | integer, 1–65535 | 3306 | original | port of the MySQL backend
+                BackendMySQLSchema | string | "" | original | schema with freno's tables; required if `BackendMySQLHost` is set
+                BackendMySQLUser | string | "" | original | freno's account on the MySQL backend
+                BackendMySQLPassword | string | "" | original | password of `BackendMySQLUser`
+                BackendMySQLCollation | string | "" | original | collation of connections to the MySQL backend; empty for the default collation of utf8mb4
+                BackendMySQLTLS | object | | protects | TLS for connections to the MySQL backend, with the same keys as a store's [`TLS`](#connections-to-databases)
                 DataCenter | string | "" | original | only used for the default of `Domain`
                 Environment | string | "" | original | only used for the default of `Domain`
-                Domain | string | | original | with a MySQL backend, the nodes of one domain elect a leader. Up to 32 characters; by default `<DataCenter>:<Environment>`
-                ShareDomain | string | "" | original | with a MySQL backend, the leaders of one share domain [respect each other](mysql-backend.md#share-domains); up to 32 characters
+                Domain | string | | original | with a MySQL backend, the nodes that have the same `Domain` form a group and elect a leader. Up to 32 characters; by default `<DataCenter>:<Environment>`
+                ShareDomain | string | "" | original | with a MySQL backend, groups that have the same `ShareDomain` [refuse checks of a store that one of them reports as unhealthy](mysql-backend.md#share-domains); up to 32 characters
                 """),
             table("stores", "Stores.MySQL", """
-                User | string | "" | original | freno's account on the hosts
-                Password | string | "" | original | its password
-                Port | integer, 0–65535 | 3306 | original | port of hosts without one
-                TLS | object | | | [connections to databases](#connections-to-databases)
-                Collation | string | "" | original | collation of the session; empty for that of utf8mb4
-                MetricQuery | string | "" | original, guards | what to ask the hosts: a [name](signals.md), `select …`, `with …` or `show …`; empty for the [lag](lag.md)
-                Ask | `all`, `replicas`, `primary` | "all" | | whom to ask: all listed hosts, those that replicate, or the primary. The lag of MySQL is always that of the replicas. Named metrics in seconds do not inherit `primary`
-                Primary | string: `host`, `host:port` | | | the primary, if freno [cannot find it](mysql.md#when-the-primary-cannot-be-asked)
+                User | string | "" | original | freno's account on the database servers
+                Password | string | "" | original | password of `User`
+                Port | integer, 0–65535 | 3306 | original | port of hosts that are listed without a port
+                TLS | object | | | TLS for [connections to databases](#connections-to-databases)
+                Collation | string | "" | original | collation of freno's connections; empty for the default collation of utf8mb4
+                MetricQuery | string | "" | original, guards | what to measure on the hosts: the [name of a built-in metric](signals.md), or your own `select …`, `with …` or `show …`; empty for the [replication lag](lag.md)
+                Ask | `all`, `replicas`, `primary` | "all" | | which hosts to probe: all listed hosts, only the replicas, or only the primary. On MySQL, the lag is always measured on the replicas. Built-in metrics that are measured in seconds do not inherit the value `primary`
+                Primary | string: `host`, `host:port` | | | address of the primary, if freno [cannot discover it](mysql.md#when-the-primary-cannot-be-asked)
                 MetricIsAge | boolean | false | | whether your own `select` returns an age, which [cannot grow faster than the clock](lag.md#what-a-200-proves)
-                ThrottleThreshold | number from 0 | | original, guards | the highest value at which apps may write. For the lag, it is in seconds or a duration such as `"500ms"`, and 1 by default; for your own query, the default is 0
-                Watch | boolean | false | | record the metric, but never refuse writes for its value; on by default for `snapshot`, and for `busy` without a threshold
+                ThrottleThreshold | number from 0 | | original, guards | the highest value of the metric at which apps may write. For the lag, give seconds or a duration such as `"500ms"`; the default is 1. For your own query, the default is 0
+                Watch | boolean | false | | record the metric, but never refuse writes because of its value. On by default for the metric `snapshot`, and for `busy` without a threshold
                 Foresight | boolean | false | guards | refuse writes when the lag is [about to pass the threshold](lag.md#foresight)
-                ProbeIntervalMillis | integer, 1–60000 | 50 | | time between two questions to a host; how often the primary is asked for its position depends on the [threshold](databases.md#questions)
-                MaxProbeMillis | integer, 0–60000 | 500 | | the same for hosts whose lag is [far below the threshold](lag.md#how-often-hosts-are-asked); 0 turns this off
-                DormantProbeMillis | integer, 0–300000 | 0 | | the same [while no client asks about the store](#stores-that-nobody-asks-about); 0 turns this off
-                ProbeDeadlineMillis | integer, 1–60000 | 1000 | | how long a connection, and each answer, may take
-                CacheMillis | integer, 0–86400000 | 0 | original | how long a successful result is reused; a lag by position or heartbeat never after it may have passed the threshold
-                FreshnessMillis | integer, 1–86400000 | | guards | how old a value may be; `CacheMillis` is added, and 4 × the pause of a metric that freno asks for less often, such as 2 s for Prometheus. By default 4 × `ProbeIntervalMillis` + 1000, and for a lag `MaxProbeMillis` more
-                IgnoreHosts | list of strings | [] | original | leave out hosts whose `host:port` contains one of these texts; `=db1` is db1, but not db10
-                IgnoreHostsCount | integer from 0 | 0 | original | leave out up to this many hosts, the failing and the worst first
-                IgnoreHostsThreshold | number | 0 | original, guards | only if their value is above this; 0 or less for any value
+                ProbeIntervalMillis | integer, 1–60000 | 50 | | time between two probes of a host. How often freno reads the primary's position depends on the [threshold](databases.md#questions)
+                MaxProbeMillis | integer, 0–60000 | 500 | | probe interval for hosts whose lag is [far below the threshold](lag.md#how-often-hosts-are-asked); 0 turns this slower probing off
+                DormantProbeMillis | integer, 0–300000 | 0 | | probe interval [while no client checks the store](#stores-that-nobody-asks-about); 0 turns this slower probing off
+                ProbeDeadlineMillis | integer, 1–60000 | 1000 | | timeout for connecting to a host, and for each query
+                CacheMillis | integer, 0–86400000 | 0 | original | how long the result of a successful probe is reused. A lag that is measured by position or heartbeat is not reused once it may have grown past the threshold
+                FreshnessMillis | integer, 1–86400000 | | guards | age at which a value becomes stale. By default 4 × `ProbeIntervalMillis` + 1000, plus `MaxProbeMillis` for a lag. freno adds `CacheMillis` to this limit. For a metric that is probed less often, freno also adds four of that metric's intervals, such as 2 s for Prometheus
+                IgnoreHosts | list of strings | [] | original | leave out hosts whose `host:port` contains one of these strings. With `=` in front, the name must match exactly: `=db1` matches db1, but not db10
+                IgnoreHostsCount | integer from 0 | 0 | original | leave out up to this many hosts: first those whose probes fail, then those with the highest values
+                IgnoreHostsThreshold | number | 0 | original, guards | `IgnoreHostsCount` leaves out a host that has a value only if the value is above this limit; 0 or less for any value
                 IgnoreDialTcpErrors | boolean | false | original | leave out hosts that cannot be reached
-                JoinGraceSeconds | integer, 0–86400 | 0 | | how long a host that [joins](#hosts-that-join) a healthy store may be behind
-                HttpCheckPort | integer, -1–65535 | 0 | original | port of the [HTTP check](#http-checks) of each host; 0 and −1 for none
-                HttpCheckPath | string | "" | original | its path
+                JoinGraceSeconds | integer, 0–86400 | 0 | | how long a host that [joins](#hosts-that-join) a healthy store may lag without blocking writes
+                HttpCheckPort | integer, -1–65535 | 0 | original | port of the [HTTP check](#http-checks) of each host; 0 or −1 for no HTTP check
+                HttpCheckPath | string | "" | original | URL path of the HTTP check
                 ProxySQLAddresses | list of strings | [] | original | default for `ProxySQLSettings.Addresses`
                 ProxySQLUser | string | "" | original | default for `ProxySQLSettings.User`
                 ProxySQLPassword | string | "" | original | default for `ProxySQLSettings.Password`
                 ProxySQLTLS | object | | | default for `ProxySQLSettings.TLS`
                 VitessCells | list of strings | [] | original | default for `VitessSettings.Cells`
-                FallbackCluster | string | "" | original | cluster that answers `/check` and `/check-read` for names that are not configured; only next to `Clusters`
+                FallbackCluster | string | "" | original | cluster that answers `/check` and `/check-read` for store names that are not configured. Set this key next to `Clusters`, not inside a cluster
                 """),
             table("postgresql", "Stores.PostgreSQL", """
-                Database | string | "postgres" | | the one that jobs write to, so that freno notices [if it is read-only](postgresql.md#a-read-only-database)
-                SlotMegabytes | integer, 1–1000000000 | 10240 | | how much a [replication slot](postgresql.md#what-freno-watches) may keep if the server has no limit
+                Database | string | "postgres" | | the database that jobs write to. freno connects to this database, and so notices [if it is read-only](postgresql.md#a-read-only-database)
+                SlotMegabytes | integer, 1–1000000000 | 10240 | | how much WAL a [replication slot](postgresql.md#what-freno-watches) may retain if the server sets no limit (`max_slot_wal_keep_size`)
                 """),
             table("signals", "Stores.MySQL.Clusters.<name>.Metrics.<name>", """
-                Prometheus.URL | string | | | required: address of the server, with any path before `/api/v1`
-                Prometheus.Query | string | | | required: must return one number, or one for each series
-                Prometheus.Token | string | "" | | bearer token; an account can be in the URL
-                Prometheus.MinSeries | integer, 1–10000 | 1 | protects | fewer series are treated as no data
+                Prometheus.URL | string | | | required: URL of the Prometheus server, including any path that comes before `/api/v1`
+                Prometheus.Query | string | | | required: a PromQL query that returns one number, or one number for each series
+                Prometheus.Token | string | "" | | bearer token. A user name and password can be put in the URL instead
+                Prometheus.MinSeries | integer, 1–10000 | 1 | protects | a result with fewer series than this counts as no data
                 Prometheus.MaxAgeSeconds | integer, 1–86400 | 60 | protects | how old a sample may be; needs [Prometheus 2.43](signals.md#prometheus-and-other-programs)
-                Json.URL | string | | | required: address of a JSON document
-                Json.Value | string | | | required: place of the number in it, such as `/queue/waiting`
+                Json.URL | string | | | required: URL of a JSON document
+                Json.Value | string | | | required: JSON Pointer to the number in the document, such as `/queue/waiting`
                 Json.Token | string | "" | | bearer token
                 """),
             table("policy", "Stores.MySQL.Clusters.<name>", """
-                RequiredClusters | list of strings | [] | original, guards | other clusters that must be healthy too, each by its own thresholds
-                RecoveryDurationMillis | integer, 0–86400000 | 0 | original, guards | how long a cluster that refused writes must be healthy before it takes them again
-                RecoveryThreshold | number from 0 | | original, guards | the highest healthy value of the first metric; by default, and at most, its `ThrottleThreshold`
-                FailOnNoHosts | boolean | true | original, guards | accepted, without effect
+                RequiredClusters | list of strings | [] | original, guards | other clusters that must also be healthy before apps may write to this cluster; each is compared with its own thresholds
+                RecoveryDurationMillis | integer, 0–86400000 | 0 | original, guards | how long a cluster that refused writes must stay healthy before freno allows writes again
+                RecoveryThreshold | number from 0 | | original, guards | the highest value of the cluster's first metric that counts as healthy during recovery. That metric's `ThrottleThreshold` is both the default and the maximum
+                FailOnNoHosts | boolean | true | original, guards | accepted for compatibility with the original freno; has no effect
                 """),
             table("connections", "Stores.MySQL.TLS", """
-                Mode | `disabled`, `required`, `verify-ca`, `verify-full` | "disabled" | protects | `required` encrypts, and accepts any certificate; `verify-ca` also checks who has signed it; `verify-full` also checks its name
-                CA | string | "" | | PEM: CAs to trust; empty for those of Java
+                Mode | `disabled`, `required`, `verify-ca`, `verify-full` | "disabled" | protects | `required` encrypts the connection, but accepts any server certificate; `verify-ca` also checks that a trusted CA signed the certificate; `verify-full` also checks the host name
+                CA | string | "" | | PEM file with the CAs to trust; empty for Java's default trust store
                 """),
             table("sources", "Stores.MySQL.Clusters.<name>", """
-                HAProxySettings.Host | string | "" | | host of one statistics page, without a port
-                HAProxySettings.Port | integer, 1–65535 | | | its port; required with `Host`
-                HAProxySettings.Addresses | string | "" | | several pages instead: `host`, `host:port` or URLs, with commas between them
-                HAProxySettings.PoolName | string | | | required: the backend whose servers are the hosts
-                HAProxySettings.UseServerAddress | boolean | false | | use the column `addr` of the page, not the names of the servers; this needs `stats show-legends`
-                ProxySQLSettings.Addresses | list of strings | | | the admin interfaces, on port 6032 by default, asked in this order; one that fails is asked last for 30 s
+                HAProxySettings.Host | string | "" | | host of HAProxy's statistics page, without a port
+                HAProxySettings.Port | integer, 1–65535 | | | port of the statistics page; required with `Host`
+                HAProxySettings.Addresses | string | "" | | several statistics pages, instead of `Host` and `Port`: a comma-separated list of `host`, `host:port` or URLs
+                HAProxySettings.PoolName | string | | | required: the HAProxy backend whose servers are the store's hosts
+                HAProxySettings.UseServerAddress | boolean | false | | connect to the addresses in the `addr` column of the statistics page, instead of the servers' names; requires `stats show-legends`
+                ProxySQLSettings.Addresses | list of strings | | | ProxySQL's admin interfaces, on port 6032 by default. freno tries them in this order; an address that fails moves to the end of the list for 30 s
                 ProxySQLSettings.User | string | | | an account of `admin-stats_credentials` or `admin-admin_credentials`
-                ProxySQLSettings.Password | string | | | its password
-                ProxySQLSettings.TLS | object | | | as [`TLS`](#connections-to-databases) of stores
-                ProxySQLSettings.HostgroupID | integer from 0 | | | required: the hostgroup whose servers are the hosts
-                ProxySQLSettings.IgnoreServerTTLSecs | integer, 0–86400 | 0 | | how long a server that was left out must be `ONLINE` before it is used; 0 is 30
+                ProxySQLSettings.Password | string | | | password of `ProxySQLSettings.User`
+                ProxySQLSettings.TLS | object | | | TLS for the admin interfaces, with the same keys as a store's [`TLS`](#connections-to-databases)
+                ProxySQLSettings.HostgroupID | integer from 0 | | | required: the hostgroup whose servers are the store's hosts
+                ProxySQLSettings.IgnoreServerTTLSecs | integer, 0–86400 | 0 | | how long a server that was left out must be `ONLINE` before freno uses it again; 0 means 30 s
                 VitessSettings.GRPCAddress | string: `host:port` | "" | | gRPC address of vtctld; used instead of `API`
-                VitessSettings.GRPCInsecure | boolean | false | | must be true with `GRPCAddress`, since that connection is not protected
-                VitessSettings.API | string | | | the URL of vtctld's HTTP API, which is gone from version 23.0.7 on; `/api` is appended if missing
-                VitessSettings.Keyspace | string | | | required
-                VitessSettings.Shard | string | "" | | empty for all shards
-                VitessSettings.Cells | list of strings | | | only tablets of these cells; empty for all
-                VitessSettings.TimeoutSecs | integer, 0–300 | 0 | | how long a request may take; 0 is 5
-                PatroniSettings.Addresses | list of strings | [] | | for PostgreSQL: the REST API of members, `host`, `host:port` (8008 by default) or URLs, asked in this order; one that fails is asked last for 30 s
-                DnsSettings.Name | string | | | required: the name to look up
-                DnsSettings.Port | integer, 0–65535 | 0 | | port of hosts that are addresses; 0 for `Port` of the cluster
-                DnsSettings.Type | `A`, `AAAA`, `SRV` | "" | | which records are the hosts; empty for A and AAAA
-                StaticHostsSettings.Hosts | list of strings | [] | | `name`, `name:port`, `[::1]` or `[::1]:port`
+                VitessSettings.GRPCInsecure | boolean | false | | must be `true` if `GRPCAddress` is set, because the gRPC connection is not encrypted
+                VitessSettings.API | string | | | URL of vtctld's HTTP API, which was removed in Vitess 23.0.7; `/api` is appended if missing
+                VitessSettings.Keyspace | string | | | required: the keyspace whose tablets are the store's hosts
+                VitessSettings.Shard | string | "" | | use only the tablets of this shard; empty for all shards
+                VitessSettings.Cells | list of strings | | | use only the tablets of these cells; empty for all cells
+                VitessSettings.TimeoutSecs | integer, 0–300 | 0 | | timeout of a request to vtctld; 0 means 5 s
+                PatroniSettings.Addresses | list of strings | [] | | for PostgreSQL: the REST APIs of Patroni members, as `host`, `host:port` (port 8008 by default) or URLs. freno tries them in this order; an address that fails moves to the end of the list for 30 s
+                DnsSettings.Name | string | | | required: the DNS name to look up
+                DnsSettings.Port | integer, 0–65535 | 0 | | port of the hosts from A and AAAA records; 0 for the cluster's `Port`
+                DnsSettings.Type | `A`, `AAAA`, `SRV` | "" | | type of the DNS records that list the hosts; empty for both A and AAAA
+                StaticHostsSettings.Hosts | list of strings | [] | | a fixed list of hosts, each as `name`, `name:port`, `[::1]` or `[::1]:port`
                 """));
 
     /** The catalog of the server's own configuration keys, without the keys that optional features add. */

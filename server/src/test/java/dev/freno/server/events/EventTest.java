@@ -67,8 +67,8 @@ class EventTest {
         Note why = new Note("Too many connections for user 'ann'", Cause.NO_CONNECTION_LEFT);
 
         assertThat(new Event.HostFails(MAIN, REPLICA, "default", FailureKind.AUTH, why).textForOthers("n1"))
-                .isEqualTo("mysql/main1: r1:3306 has no value: access denied (all connections that the server or the"
-                        + " account may have are in use)");
+                .isEqualTo("mysql/main1: r1:3306 has no value: access denied (the server or freno's account has"
+                        + " reached its connection limit)");
     }
 
     @Test

@@ -16,11 +16,11 @@ record AuditSettings(@Nullable Path file, long maxBytes, int keep, boolean requi
     static final AuditSettings NONE = new AuditSettings(null, 100_000_000, 5, false);
 
     static final String KEYS = """
-        Audit | object | | | [who did what](security.md#who-did-what)
-        Audit.File | string | "" | | gets a line for each command
-        Audit.MaxMegabytes | integer, 1–10000 | 100 | | size at which a new file begins
-        Audit.Keep | integer, 1–1000 | 5 | | how many old files are kept, as `File.1` and so on
-        Audit.Required | boolean | false | protects | whether commands that cannot be written down are refused
+        Audit | object | | | settings of the [audit log](security.md#who-did-what)
+        Audit.File | string | "" | | path of the audit log, to which freno appends a line for each command
+        Audit.MaxMegabytes | integer, 1–10000 | 100 | | size at which the audit log is rotated
+        Audit.Keep | integer, 1–1000 | 5 | | how many rotated files are kept, as `File.1` and so on
+        Audit.Required | boolean | false | protects | whether freno refuses a command that it cannot write to the audit log
         """;
 
     static AuditSettings read(Section root) {

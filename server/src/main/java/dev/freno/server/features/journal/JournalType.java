@@ -22,8 +22,8 @@ public final class JournalType implements FeatureType {
     @Override
     public String metrics() {
         return """
-            freno_audit_missing_lines_total | | | Lines that the audit file lacks: they could not be written, or were \
-            refusals beyond 100 in ten seconds.
+            freno_audit_missing_lines_total | | | Lines missing from the audit log, because they could not be \
+            written, or because more than 100 requests were refused in ten seconds.
             """;
     }
 

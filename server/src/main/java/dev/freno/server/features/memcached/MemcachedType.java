@@ -29,9 +29,11 @@ public final class MemcachedType implements FeatureType {
     public String metrics() {
         return """
             freno_memcache_connected | server | memcache.<server>.connected | 1 while connected to the server, otherwise 0.
-            freno_memcache_entries | server | memcache.<server>.entries | Values of this node that are there at present.
-            freno_memcache_sets_total | server | memcache.<server>.sets | Values written.
-            freno_memcache_deletes_total | server | memcache.<server>.deletes | Deletes sent.
+            freno_memcache_entries | server | memcache.<server>.entries | Values that this node currently keeps on \
+            the memcached server.
+            freno_memcache_sets_total | server | memcache.<server>.sets | Values written to the memcached server.
+            freno_memcache_deletes_total | server | memcache.<server>.deletes | Delete commands sent to the memcached \
+            server.
             freno_memcache_failures_total | server | memcache.<server>.failures | Attempts to connect or to write that \
             failed.
             """;

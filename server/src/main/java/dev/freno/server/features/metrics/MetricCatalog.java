@@ -18,66 +18,73 @@ import java.util.stream.Stream;
  */
 final class MetricCatalog {
     private static final String OF_THE_CORE = """
-            freno_checks_total | app, store, outcome | | Checks answered, for %d apps and %d pairs of app and store; \
-            outcome is allowed, refused, or failed for the status 500. The app `freno` is freno's own check.
-            freno_checks_waiting | | checks.waiting | Checks with a `wait` that are not answered yet; \
-            `freno_checks_total` counts them when they are.
-            freno_verdicts_total | reason | | Checks answered, by the reason in their body.
-            freno_store_value | store, metric | aggregated.mysql.<store> | The aggregated value that checks see; \
-            NaN without a fresh one.
+            freno_checks_total | app, store, outcome | | Checks answered, for at most %d apps and %d pairs of app and \
+            store. The outcome is allowed, refused, or failed (status 500). The app `freno` is freno's own check.
+            freno_checks_waiting | | checks.waiting | Checks with a `wait` parameter that have not been answered yet. \
+            `freno_checks_total` counts them once they are answered.
+            freno_verdicts_total | reason | | Checks answered, by the Reason field of the answer.
+            freno_store_value | store, metric | aggregated.mysql.<store> | The metric's value, aggregated over the \
+            store's hosts, that checks compare with the threshold; NaN if there is no fresh value.
             freno_store_threshold | store, metric | | The value above which checks are refused, unless the metric is only watched.
-            freno_store_load | store, metric | | How near the metric is to its threshold: 0 is idle. Above 1, writes \
-            are refused or about to be, unless the metric is only watched. NaN without a fresh value.
-            freno_store_refuses | store, reason | | 1 while the store refuses writes, otherwise 0; one reason at a time. \
-            Absent while the store is dormant.
-            freno_host_value | store, metric, host | | The newest value of each host, %d at most, including hosts that are \
-            left out; NaN without a fresh one.
-            freno_store_seconds_since_healthy | store | check.mysql.<store>.seconds_since_healthy | Whole seconds since \
-            freno's own check of the store was last allowed, or since the node began to watch it.
-            freno_check_latency_seconds | le | | From a check's arrival to its answer, in one of 64 checks without `wait`; includes \
-            asking the leader and waking a dormant store.
-            freno_probes_total | | probes.total | Probes that ended, well or not.
-            freno_probe_latency_seconds | quantile | | From query to answer, in successful probes of the last five minutes.
-            freno_probe_failures_total | kind | probes.error | Probes that brought no usable number.
-            freno_inventory_hosts | store | inventory.mysql.<store>.hosts | Hosts that the source last named, \
-            including those that the last answer lacks and freno keeps.
-            freno_inventory_age_seconds | store | inventory.mysql.<store>.age-seconds | Since the store's source last \
-            answered; NaN before.
-            freno_inventory_failing | store | inventory.mysql.<store>.failing | 1 while the latest question to the source \
-            has failed, otherwise 0.
-            freno_host_checks_total | result | httpcheck.<result> | HTTP checks of hosts; result is the status, other \
-            beyond %d statuses, error without an answer, skip in a store without such checks.
+            freno_store_load | store, metric | | How close the metric is to its threshold: 0 is idle. Above 1, writes \
+            are refused or about to be refused, unless the metric is only watched. NaN if there is no fresh value.
+            freno_store_refuses | store, reason | | 1 while the store refuses writes for this reason, otherwise 0. At \
+            most one reason is 1 at a time. Absent while the store is dormant.
+            freno_host_value | store, metric, host | | The latest value of each host, including hosts that are left \
+            out; NaN if there is no fresh value. At most %d series.
+            freno_store_seconds_since_healthy | store | check.mysql.<store>.seconds_since_healthy | Whole seconds \
+            since freno's own check of the store was last allowed, or, if it never was, since the node began to probe \
+            the store.
+            freno_check_latency_seconds | le | | Time from a check's arrival to its answer, sampled from one in 64 \
+            checks without `wait`. Includes forwarding to the leader and waking a dormant store.
+            freno_probes_total | | probes.total | Completed probes, whether they succeeded or failed.
+            freno_probe_latency_seconds | quantile | | Time from query to result, for the successful probes of the \
+            last five minutes.
+            freno_probe_failures_total | kind | probes.error | Probes that returned no usable number.
+            freno_inventory_hosts | store | inventory.mysql.<store>.hosts | Hosts that host discovery has listed for \
+            the store, including hosts that freno keeps although the latest list lacks them.
+            freno_inventory_age_seconds | store | inventory.mysql.<store>.age-seconds | Seconds since the store's \
+            host discovery last succeeded; NaN before the first success.
+            freno_inventory_failing | store | inventory.mysql.<store>.failing | 1 if the latest attempt of the \
+            store's host discovery failed, otherwise 0.
+            freno_host_checks_total | result | httpcheck.<result> | HTTP checks of hosts. The result is the HTTP \
+            status, or other (beyond %d different statuses), error (no response) or skip (the store has no HTTP \
+            check).
             freno_throttles | | throttles | Throttle rules in force.
-            freno_throttle_ratio | app, store_name | | The share of checks that a throttle refuses, of %d throttles; \
-            store_name is empty for all stores.
-            freno_throttle_set_timestamp_seconds | app, store_name | | When the newest command set the rule, in Unix time.
-            freno_throttle_end_timestamp_seconds | app, store_name | | When the rule ends, in Unix time; \
-            +Inf for never.
+            freno_throttle_ratio | app, store_name | | The share of checks that a throttle refuses, for at most %d \
+            throttles. The label store_name is empty if the throttle applies to all stores.
+            freno_throttle_set_timestamp_seconds | app, store_name | | When the throttle was last set, in Unix time.
+            freno_throttle_end_timestamp_seconds | app, store_name | | When the throttle expires, in Unix time; +Inf \
+            if it never expires.
             freno_exemptions | | exemptions | Exemptions in force: apps that may write although a store is behind.
             freno_exemption_end_timestamp_seconds | app, store_name | | When the exemption ends, in Unix time.
             freno_skipped_hosts | | skipped-hosts | Hosts skipped by operators.
-            freno_stores_dormant | | stores.dormant | Stores whose hosts are probed every `DormantProbeMillis`, because \
-            no client asks about them. Only the number of the leader means anything.
-            freno_group_leading | | consensus.is_leader | 1 while this node may answer for its group, otherwise 0.
-            freno_group_healthy | | consensus.is_healthy | 1 while this node knows a leader, or reaches \
-            its MySQL backend, otherwise 0.
+            freno_stores_dormant | | stores.dormant | Stores whose hosts are probed every `DormantProbeMillis`, \
+            because no client checks these stores. Only the leader's value is meaningful.
+            freno_group_leading | | consensus.is_leader | 1 while this node may answer checks as the leader of its \
+            group, otherwise 0.
+            freno_group_healthy | | consensus.is_healthy | 1 while this node's raft group has a known leader, or \
+            while the node reaches its MySQL backend, otherwise 0.
             freno_group_forced | | consensus.is_forced | 1 while this node answers as leader because an operator forced \
             it to, otherwise 0.
-            freno_group_clock_difference_seconds | | | By how much the clock of another node differs from this one's, \
-            the most of all; 0 with a MySQL backend, where nodes do not compare their clocks.
-            freno_group_leadership_changes_total | | consensus.leadership-changes | How often this node began or ceased \
-            to lead.
-            freno_group_without_leader_seconds_total | | | Time in which this node knew no leader.
-            freno_group_commit_latency_seconds | le | | From a command's arrival at its group until it is in force.
-            freno_http_answers_total | status | http.answers.<status> | HTTP answers, checks among them.
+            freno_group_clock_difference_seconds | | | The largest difference between this node's clock and another \
+            node's clock; 0 with a MySQL backend, where nodes do not compare their clocks.
+            freno_group_leadership_changes_total | | consensus.leadership-changes | How often this node became the \
+            leader or stopped being the leader.
+            freno_group_without_leader_seconds_total | | | Time that this node has spent without a known leader.
+            freno_group_commit_latency_seconds | le | | Time from submitting a command to the group until the command \
+            takes effect.
+            freno_http_answers_total | status | http.answers.<status> | HTTP responses, including the answers to \
+            checks.
             freno_http_connections | | http.connections | Open connections of clients.
-            freno_http_connections_cut_total | | http.connections.cut | Connections cut because the client was silent or \
-            too slow, or took too much.
+            freno_http_connections_cut_total | | http.connections.cut | Connections that the node closed because the \
+            client was idle, was too slow, or exceeded a limit.
             freno_http_handler_failures_total | | http.handler-failures | Requests answered 500 because of a bug in freno.
-            freno_forwarded_requests_total | kind, outcome | forwarded.<kind>.<outcome> | Checks and commands passed to \
-            the leader; outcome is answered, done_here (this node had come to lead), no_leader, busy (too many at once) or \
-            unknown (sent, and no answer came).
-            freno_forwarded_pending | | forwarded.pending | Checks and commands on their way to the leader.
+            freno_forwarded_requests_total | kind, outcome | forwarded.<kind>.<outcome> | Checks and commands \
+            forwarded to the leader. The outcome is answered, done_here (this node had become the leader), no_leader, \
+            busy (too many at once) or unknown (sent, but not answered).
+            freno_forwarded_pending | | forwarded.pending | Forwarded checks and commands that the leader has not \
+            answered yet.
             freno_config_reloads_total | result | config.reloads.<result> | Reloads of the configuration; result is \
             applied, or refused because of errors.
             freno_build_info | version, commit | | Always 1; the labels name the build.

@@ -15,13 +15,13 @@ public final class WebhooksType implements FeatureType {
     @Override
     public Map<String, String> keys() {
         return Map.of("node", """
-                Webhooks | object | | live | [who is notified](alerts.md#notify-your-chat), under names of your choice: a URL, or an object with the keys below
+                Webhooks | object | | live | [webhooks to notify](alerts.md#notify-your-chat), under names of your choice. Each is a URL, or an object with the keys below
                 """, "webhooks Webhooks.<name>", """
-                URL | string | | | required: address to post messages to
+                URL | string | | | required: the URL to which freno posts notifications
                 Token | string | "" | | bearer token
-                Headers | object | | | further headers
-                Topics | list of strings | ["stores", "group"] | | what to report; also possible: `hosts`, `host_sources`, `rules`, `configuration`, `access`
-                AfterSeconds | integer, 0–86400 | 300 | | shorter problems are not reported
+                Headers | object | | | additional HTTP headers
+                Topics | list of strings | ["stores", "group"] | | the topics to report. The other topics are `hosts`, `host_sources`, `rules`, `configuration` and `access`
+                AfterSeconds | integer, 0–86400 | 300 | | how long a problem must last before it is reported
                 """);
     }
 

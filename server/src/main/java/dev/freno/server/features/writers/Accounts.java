@@ -11,7 +11,7 @@ import java.util.Map;
  */
 record Accounts(Map<String, List<String>> apps) implements FeatureSettings {
     static final String KEYS = """
-        Accounts | object | | | which apps [write with an account](writers.md#accounts-and-apps) of the servers; an empty list if it is known not to ask. By default the app of the same name
+        Accounts | object | | | for each database account, the apps that [write with that account](writers.md#accounts-and-apps); by default the app with the account's name. An account with an empty list is never reported for writing without checks
         """;
 
     Accounts {

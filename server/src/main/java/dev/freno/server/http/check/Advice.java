@@ -49,16 +49,17 @@ public record Advice(String cause, String remedy) {
             case OK, EXEMPT -> new Advice("", "");
             case THRESHOLD_EXCEEDED ->
                 new Advice(
-                        "A replica is behind, or another value is above its threshold. `Host` in the answer names the server.",
-                        "Wait, or find out what the server applies or waits for. If jobs can do without it, leave it out with"
-                                + " `freno skip-host`.");
+                        "A replica lags, or another metric is above its threshold. `Host` in the answer names the"
+                                + " server.",
+                        "Wait, or find out which transaction or lock delays the server. If jobs can do without that server,"
+                                + " leave it out with `freno skip-host`.");
             case THRESHOLD_AHEAD ->
                 new Advice("The lag grows so fast that it is about to pass the threshold.", "Wait.");
             case READ_ONLY ->
                 new Advice(
-                        "The primary takes no writes, for example during a switchover.",
-                        "If this is not on purpose, end it on the server: `read_only` in MySQL, `default_transaction_read_only`"
-                                + " in PostgreSQL.");
+                        "The primary accepts no writes, for example during a switchover.",
+                        "If the primary should accept writes, turn off `read_only` in MySQL, or"
+                                + " `default_transaction_read_only` in PostgreSQL.");
             case RECOVERING ->
                 new Advice("The store was behind, and must first be healthy for `RecoveryDurationMillis`.", "Wait.");
             case SHARE_DOMAIN ->
@@ -67,28 +68,33 @@ public record Advice(String cause, String remedy) {
                         "Run `freno status` on a node of that group.");
             case APP_DENIED ->
                 new Advice(
-                        "An operator or an alert holds this app.",
-                        "`freno throttled` shows the rule, who set it, and why. `freno unthrottle` ends it, with the same app and store;"
-                                + " silence an alert first.");
-            case LOW_PRIORITY -> new Advice("The job asks with low priority, and other jobs have to wait.", "Wait.");
+                        "An operator or an alert has throttled this app.",
+                        "`freno throttled` shows the throttle, who set it, and why. `freno unthrottle` with the"
+                                + " same app and store ends the throttle. If an alert set the throttle, silence the alert"
+                                + " first.");
+            case LOW_PRIORITY ->
+                new Advice("The check has low priority, and a normal check has just found the store behind.", "Wait.");
             case NO_APP ->
                 new Advice(
                         "The request names no app.", "Add the name of the job to the path: `/check/APP/mysql/STORE`.");
             case NO_SUCH_STORE ->
                 new Advice(
                         "No store has this name.",
-                        "`freno status` lists the stores. Name those of PostgreSQL in full: `postgresql/STORE`.");
+                        "`freno status` lists the stores. Name a PostgreSQL store with its type:"
+                                + " `postgresql/STORE`.");
             case NOT_COLLECTED_YET ->
                 new Advice(
-                        "freno has just started, or the store or all its servers are new: some have not answered or caught up yet.",
-                        "If this lasts longer than some seconds, see `freno status --hosts`.");
+                        "freno has just started, or the store or all its servers are new, and some servers have not"
+                                + " answered or caught up yet.",
+                        "If this lasts longer than a few seconds, see `freno status --hosts`.");
             case NO_LEADER ->
                 new Advice(
                         "No node leads the group, or the leader cannot be reached.",
                         "`sudo freno group status` shows which nodes are down, or what is wrong with the MySQL backend.");
             case NO_HOSTS ->
                 new Advice(
-                        "The store has no servers: its source lists none or has not answered for an hour, or all are left out.",
+                        "The store has no servers: host discovery lists none or has failed for an hour, or all"
+                                + " servers are left out.",
                         "`freno status` has the reason, and `freno throttled` lists skipped servers. To let jobs write while all"
                                 + " replicas are skipped, list the primary, too.");
             case PROBE_FAILED ->
@@ -98,7 +104,7 @@ public record Advice(String cause, String remedy) {
             case STALE ->
                 new Advice(
                         "The newest value is too old: a server answers slowly, or the machine of freno is overloaded.",
-                        "Look at the load of both machines.");
+                        "Check the load on the database server and on freno's machine.");
         };
     }
 
@@ -111,57 +117,64 @@ public record Advice(String cause, String remedy) {
             case TIMEOUT ->
                 new Advice(
                         "This server, or its primary, is down or answers too slowly.",
-                        "See whether both run, and look at their load, for locks, and for a firewall that drops packets.");
+                        "Check that the server and its primary are running. Look for high load, for locks, and for"
+                                + " a firewall that drops packets.");
             case AUTH ->
                 new Advice(
-                        "The server refuses the login or a question: a wrong password, a missing right, TLS, or no free connection. The"
-                                + " text in parentheses has the reason.",
-                        "Fix that, then run `sudo freno config reload` on the node that leads. A new password in `/etc/default/freno` needs a"
-                                + " restart of the node.");
+                        "The server refuses the login or a query, because of a wrong password, a missing privilege,"
+                                + " a TLS problem or its connection limit. The text in parentheses has the reason.",
+                        "Fix the reported problem, then run `sudo freno config reload` on the leader. A new"
+                                + " password in `/etc/default/freno` needs a restart of the node.");
             case LOGIN_METHOD ->
                 new Advice(
-                        "The account has a login method that freno does not know, or uses only over TLS.",
-                        "Change the method of the account, or set `TLS.Mode` to `verify-full`.");
+                        "The account has an authentication method that freno does not support, or uses only over"
+                                + " TLS.",
+                        "Change the account's authentication method, or set `TLS.Mode` to `verify-full`.");
             case BARRED ->
                 new Advice(
-                        "Too many logins from this machine were broken off (`max_connect_errors`).",
+                        "The server has blocked freno's machine after too many interrupted connection attempts"
+                                + " (`max_connect_errors`).",
                         "Run `flush hosts` on MariaDB, or `truncate performance_schema.host_cache` on MySQL.");
             case QUERY ->
                 new Advice(
                         "The server answered with an error, or the connection broke.",
-                        "The log of freno has the error. Check `MetricQuery` and the rights of the account.");
+                        "freno's log has the error. Check `MetricQuery` and the account's privileges.");
             case PARSE ->
                 new Advice(
-                        "The result is not one number of 0 or more.",
-                        "Check `MetricQuery`, and whether its table has a row.");
+                        "The query did not return a single number of 0 or more.",
+                        "Check `MetricQuery`, and whether the table that it reads has a row.");
             case NO_DATA ->
                 new Advice(
                         "There is no value for this server or metric. The text in parentheses has the reason.",
-                        "If archiving fails, fix that. Otherwise, check the query, and whether its source still works.");
+                        "If WAL archiving fails, fix the archiving. Otherwise, check the metric's query, and"
+                                + " whether its data source still works.");
             case NOT_CAUGHT_UP ->
                 new Advice(
-                        "The standby lacks what the primary had written when freno started.",
-                        "Wait. If it does not catch up, look at the load of both, and at the log of the standby.");
+                        "The standby has not yet replayed the WAL that the primary had written when freno started.",
+                        "Wait. If the standby does not catch up, check its log, and the load on the standby and the"
+                                + " primary.");
             case NOT_A_REPLICA ->
                 new Advice(
                         "The server does not replicate from another one.",
-                        "If it is the primary, list its replicas, and set `\"Ask\": \"replicas\"` for the metric. If it should be a"
-                                + " replica, start its replication. Otherwise, remove it from the configuration. A server without"
-                                + " replicas needs another metric than the lag.");
+                        "If the server is the primary, list its replicas, and set `\"Ask\": \"replicas\"` for the"
+                                + " metric. If it should be a replica, start its replication. Otherwise, remove it from the"
+                                + " configuration. A server without replicas needs a metric other than the lag.");
             case REPLICATION_BROKEN ->
                 new Advice(
-                        "The replication has stopped, or the server does not get what the primary writes. The text in parentheses has"
-                                + " the reason.",
+                        "Replication has stopped, or the server does not receive the primary's changes. The text in"
+                                + " parentheses has the reason.",
                         "The log of the server has the error. On MySQL and MariaDB, `show replica status` has it, too.");
             case PRIMARY_UNKNOWN ->
                 new Advice(
-                        "freno cannot ask the server that this one replicates from, or several servers report that they lead.",
-                        "Create freno's account there. If freno cannot reach its address, set `Primary` (MySQL and MariaDB).");
+                        "freno cannot query this replica's replication source, or several servers report that they"
+                                + " are the primary.",
+                        "Create freno's account on the replication source. If freno cannot reach the source's"
+                                + " address, set `Primary` (MySQL and MariaDB).");
             case PRIMARY_UNCLEAR -> of(Cause.TWO_POSSIBLE_PRIMARIES);
             case STALE ->
                 new Advice(
                         "The last value is too old: the server answers slowly, or the machine of freno is overloaded.",
-                        "Look at the load of both machines.");
+                        "Check the load on the database server and on freno's machine.");
         };
     }
 }

@@ -37,8 +37,6 @@
     <bytecode.release>${java.release}</bytecode.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- Parts are listed for cli alone, which is what is installed. -->
-    <cyclonedx.skip>true</cyclonedx.skip>
 
     <vertx.version>5.0.10</vertx.version>
     <netty.version>4.2.22.Final</netty.version>
@@ -318,16 +316,14 @@
           <version>3.9.0</version>
         </plugin>
         <plugin>
-          <!-- Called by packaging/package, for what is installed on a server. -->
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>2.9.3</version>
-          <configuration>
-            <outputFormat>json</outputFormat>
-            <outputName>parts</outputName>
-            <includeLicenseText>true</includeLicenseText>
-            <projectType>application</projectType>
-          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>2.7.1</version>
         </plugin>
       </plugins>
     </pluginManagement>

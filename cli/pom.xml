@@ -12,7 +12,6 @@
   <description>The freno command</description>
 
   <properties>
-    <cyclonedx.skip>false</cyclonedx.skip>
     <lab.place>3</lab.place>
   </properties>
 
@@ -40,7 +39,7 @@
     </dependency>
     <dependency>
       <!-- Annotations of PostgreSQL's driver: the compiler warns of classes whose annotations it does not find.
-        With the scope "provided", they would be in the list of licences, but not in the packages. -->
+        With the scope "provided", they would be in the SBOM, but not in the packages. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
     </dependency>
@@ -120,4 +119,72 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Lists the libraries for "./freno package", and fails if the licence of one does not allow packaging it. -->
+      <id>licenses</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                  <thirdPartyFilename>libraries.txt</thirdPartyFilename>
+                  <fileTemplate>${project.basedir}/../packaging/licenses/libraries.ftl</fileTemplate>
+                  <force>true</force>
+                  <includedScopes>compile,runtime</includedScopes>
+                  <failOnMissing>true</failOnMissing>
+                  <failOnBlacklist>true</failOnBlacklist>
+                  <!-- These allow shipping an unchanged library with freno. A library needs only one of them. -->
+                  <includedLicenses>
+                    <includedLicense>Apache-2.0</includedLicense>
+                    <includedLicense>BSD-2-Clause</includedLicense>
+                    <includedLicense>BSD-3-Clause</includedLicense>
+                    <includedLicense>CC0-1.0</includedLicense>
+                    <includedLicense>EPL-2.0</includedLicense>
+                    <includedLicense>LGPL-2.1-only</includedLicense>
+                    <includedLicense>LGPL-2.1-or-later</includedLicense>
+                    <includedLicense>MIT</includedLicense>
+                  </includedLicenses>
+                  <!-- The SPDX identifier of a licence, followed by its other names in the libraries' POMs. -->
+                  <licenseMerges>
+                    <licenseMerge>Apache-2.0|Apache 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                    <licenseMerge>CC0-1.0|Public Domain, per Creative Commons CC0</licenseMerge>
+                    <licenseMerge>EPL-2.0|Eclipse Public License - v 2.0</licenseMerge>
+                    <licenseMerge>MIT|MIT License|The MIT License</licenseMerge>
+                  </licenseMerges>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                  <outputFormat>json</outputFormat>
+                  <projectType>application</projectType>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -15,7 +15,7 @@ public final class LabServer extends DatabaseServer {
     private final List<String> command;
 
     /**
-     * Prepares the {@code mariadbd} command line of a test server, without starting the server.
+     * Prepares the mariadbd command line of a test server, without starting the server.
      *
      * @param id the {@code server_id}, which is 1 for the primary
      */

@@ -158,4 +158,21 @@ class BusyDatabaseIT extends BusyDatabaseContract {
             sql("DROP DATABASE busy_other");
         }
     }
+
+    /** InnoDB allows such a foreign key. The job deleted the prices of a product that stayed. */
+    @Test
+    void childrenFirst_whenAForeignKeyRefersToColumnsThatAreNotUnique_refuses() throws SQLException {
+        sql(
+                "/*!80400 SET restrict_fk_on_non_standard_key = OFF */",
+                "CREATE TABLE products (id INT PRIMARY KEY, sku INT, KEY (sku))",
+                "CREATE TABLE prices (sku INT, FOREIGN KEY (sku) REFERENCES products (sku))",
+                "INSERT INTO products VALUES (1, 7), (2, 7)",
+                "INSERT INTO prices VALUES (7)");
+
+        try (ChangeJob job = childrenFirst("products", "id = 1")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> finish(job)).withMessageContaining("not unique");
+        }
+
+        assertThat(count("prices")).isOne();
+    }
 }

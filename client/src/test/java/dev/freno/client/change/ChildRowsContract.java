@@ -48,7 +48,7 @@ interface ChildRowsContract {
         return new ChangeJob(task, options, sessions, database().notices::add);
     }
 
-    private ChangeJob childrenFirst(String table, String where) {
+    default ChangeJob childrenFirst(String table, String where) {
         return childrenFirst(table, where, database()::connect);
     }
 

@@ -118,7 +118,9 @@ public record FamilyTable(String table, String name, String target, String lock,
                                         + ", which is a part of " + table + ". Run a job for each part");
                     }
                     indexes = indexes == null ? Index.readAll(connection, dialect, table) : indexes;
-                    links.add(link(key, Index.columns(indexes, key.parentColumns())));
+                    List<Column> parentColumns = Index.columns(indexes, key.parentColumns());
+                    refuseSharedChildren(key, indexes);
+                    links.add(link(key, parentColumns));
                 }
             }
             path.remove(path.size() - 1);
@@ -137,6 +139,17 @@ public record FamilyTable(String table, String name, String target, String lock,
                 }
                 throw new IllegalArgumentException(REFUSAL + "the foreign keys form a cycle (" + cycle
                         + "), so no table can be emptied first. Delete the child rows with jobs of their own");
+            }
+        }
+
+        /** Unlike PostgreSQL, InnoDB accepts a foreign key to any indexed columns. */
+        private void refuseSharedChildren(ForeignKey key, List<Index> parentIndexes) throws SQLException {
+            if (!(dialect instanceof PostgreSqlDialect)
+                    && parentIndexes.stream().noneMatch(index -> index.makesUnique(key.parentColumns()))) {
+                throw new IllegalArgumentException(REFUSAL + "the foreign key " + key.name() + " refers to columns of "
+                        + nameOf(connection, key.parent())
+                        + " that are not unique, so a child row can also belong to a row that stays."
+                        + " Delete the child rows with jobs of their own");
             }
         }
 

@@ -69,6 +69,13 @@ public record Index(String name, boolean isPrimary, boolean isUnique, List<Part>
         return isUnique && parts.stream().noneMatch(Part::isNullable);
     }
 
+    /** Whether the index guarantees that no two rows have the same non-null values in these quoted columns. */
+    public boolean makesUnique(List<String> columns) {
+        return isUnique
+                && parts.stream()
+                        .allMatch(part -> columns.contains(part.column().name()));
+    }
+
     /** Returns the reason why a job cannot look up rows by this index; empty if the index is usable. */
     String obstacle() {
         return parts.stream()

@@ -173,4 +173,44 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
         assertThat(count("samples")).isEqualTo(3);
     }
+
+    /** Only the triggers of the partitioned table were examined, so the kept tenant lost most of its orders. */
+    @Test
+    void childrenFirst_whenATriggerOfAPartitionKeepsRows_refuses() throws SQLException {
+        sql(
+                "CREATE TABLE tenants (id INT PRIMARY KEY) PARTITION BY LIST (id)",
+                "CREATE TABLE all_tenants PARTITION OF tenants DEFAULT",
+                "CREATE TABLE orders (tenant INT REFERENCES tenants ON DELETE CASCADE)",
+                "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END'",
+                "CREATE TRIGGER keep BEFORE DELETE ON all_tenants FOR EACH ROW EXECUTE FUNCTION keep()",
+                "INSERT INTO tenants VALUES (1)",
+                "INSERT INTO orders SELECT 1 FROM numbers");
+
+        try (ChangeJob job = childrenFirst("tenants", "true")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> finish(job)).withMessageContaining("trigger keep");
+        }
+
+        assertThat(count("orders")).isEqualTo(1_000);
+    }
+
+    /** The counter was only named in a function that the trigger calls, and the tenant kept half of its orders. */
+    @Test
+    void childrenFirst_whenAFunctionOfATriggerUpdatesATestedCounter_refuses() throws SQLException {
+        sql(
+                "CREATE TABLE tenants (id INT PRIMARY KEY, placed INT)",
+                "CREATE TABLE orders (tenant INT REFERENCES tenants ON DELETE CASCADE)",
+                "CREATE FUNCTION count_down(INT) RETURNS void LANGUAGE sql"
+                        + " AS 'UPDATE tenants SET placed = placed - 1 WHERE id = $1'",
+                "CREATE FUNCTION gone() RETURNS trigger LANGUAGE plpgsql"
+                        + " AS 'BEGIN PERFORM count_down(OLD.tenant); RETURN NULL; END'",
+                "CREATE TRIGGER gone AFTER DELETE ON orders FOR EACH ROW EXECUTE FUNCTION gone()",
+                "INSERT INTO tenants VALUES (1, 1000)",
+                "INSERT INTO orders SELECT 1 FROM numbers");
+
+        try (ChangeJob job = childrenFirst("tenants", "placed > 500")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> finish(job)).withMessageContaining("half deleted");
+        }
+
+        assertThat(count("orders")).isEqualTo(1_000);
+    }
 }

@@ -229,4 +229,52 @@ interface ChildRowsContract {
                     .withMessageContaining("cycle (teams → players → teams)");
         }
     }
+
+    /**
+     * The first trigger failed the job when the protected tenant had lost most of its family. The second one counted
+     * no orders, and the third one found no orders to hand over, because the job had deleted them.
+     */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "IF OLD.id = 1 THEN {fail}; END IF",
+                "INSERT INTO numbers SELECT -COUNT(*) FROM orders WHERE tenant = OLD.id",
+                "UPDATE orders SET tenant = 20 WHERE tenant = OLD.id"
+            })
+    default void childrenFirst_whenATriggerOfTheParentNeedsItsChildren_refuses(String body) throws SQLException {
+        createTenants("");
+        createDeleteTrigger("tenants", body);
+        long rows = familyRows();
+
+        try (ChangeJob job = childrenFirst("tenants", "id = 1")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> finish(job)).withMessageContaining("trigger guard");
+        }
+
+        assertThat(familyRows()).isEqualTo(rows);
+    }
+
+    @Test
+    default void childrenFirst_whenATriggerOfTheParentOnlyDeletesChildren_deletesAll() throws SQLException {
+        createTenants("");
+        createDeleteTrigger("tenants", "DELETE FROM orders WHERE tenant = OLD.id");
+
+        try (ChangeJob job = childrenFirst("tenants", "closed")) {
+            finish(job);
+        }
+
+        assertOnlyOpenTenantsAreLeft();
+    }
+
+    private void createDeleteTrigger(String table, String body) throws SQLException {
+        String trigger = "CREATE TRIGGER guard BEFORE DELETE ON " + table + " FOR EACH ROW ";
+        if (database().isPostgres()) {
+            database()
+                    .sql(
+                            "CREATE FUNCTION guard() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
+                                    + body.replace("{fail}", "RAISE 'on hold'") + "; RETURN OLD; END $$",
+                            trigger + "EXECUTE FUNCTION guard()");
+        } else {
+            database().sql(trigger + "BEGIN " + body.replace("{fail}", "SIGNAL SQLSTATE '45000'") + "; END");
+        }
+    }
 }

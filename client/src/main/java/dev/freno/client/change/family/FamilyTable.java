@@ -35,8 +35,8 @@ public record FamilyTable(String table, String name, String target, String lock,
               has_table_privilege(c.oid, 'DELETE') AND has_table_privilege(c.oid, 'SELECT') AS can_delete,
               quote_ident(current_user) AS account, row_security_active(c.oid) AS has_policies,
               (SELECT min('the trigger ' || tgname) FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
-                WHERE tgrelid = c.oid AND tgenabled <> 'D' AND tgtype & 11 = 11
-                  AND prosrc ~* 'return\\s+(null|new)') AS trigger,
+                WHERE tgrelid IN (SELECT c.oid UNION SELECT relid::oid FROM pg_partition_tree(c.oid))
+                  AND tgenabled <> 'D' AND tgtype & 11 = 11 AND prosrc ~* 'return\\s+(null|new)') AS trigger,
               (SELECT min('the rule ' || rulename) FROM pg_rewrite
                 WHERE ev_class = c.oid AND ev_type = '4' AND is_instead) AS rule
             FROM pg_class c WHERE oid = to_regclass(?)""";

@@ -7,11 +7,14 @@ import dev.freno.client.change.sql.Catalog.Event;
 import dev.freno.client.change.sql.TableKey;
 import dev.freno.client.change.sql.Template;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses {@code --children-first} if deleting a part of a family can make its parent stop matching. With "tenants that
@@ -21,6 +24,9 @@ final class FamilyCheck {
     /** With these, a subquery can return a new row when a row of one of its tables is deleted. */
     private static final Set<String> CAN_ADD_ROWS = Set.of(
             "LEFT", "RIGHT", "FULL", "GROUP", "HAVING", "OVER", "LIMIT", "OFFSET", "FETCH", "EXCEPT", "TABLE", "WITH");
+
+    private static final Pattern RAISES_ERROR =
+            Pattern.compile("(?i)\\b(SIGNAL|ASSERT|RAISE(?!\\s+(DEBUG|LOG|INFO|NOTICE|WARNING)\\b))\\b");
 
     private final Catalog catalog;
     private final TableKey key;
@@ -77,6 +83,64 @@ final class FamilyCheck {
         for (FamilyTable child : descendants) {
             checkSideEffects(child, reads);
         }
+        for (FamilyTable table : root.tables()) {
+            for (Catalog.Routine trigger : catalog.triggers(table.table(), Event.DELETE)) {
+                String problem = findProblem(table, trigger);
+                if (!problem.isEmpty()) {
+                    throw new IllegalArgumentException("--children-first is not possible: the trigger "
+                            + trigger.name() + " of " + table.name() + " " + problem
+                            + ". Delete the child rows with jobs of their own");
+                }
+            }
+        }
+    }
+
+    /**
+     * With the plain statement, a row's delete trigger runs while the row's children still exist, and an error in the
+     * trigger restores the whole family. Returns why a trigger depends on that; empty if it does not.
+     */
+    private String findProblem(FamilyTable table, Catalog.Routine trigger) throws SQLException {
+        List<FamilyTable> descendants = table.tables().subList(1, table.tables().size());
+        String source = sourceWithCalledRoutines(trigger);
+        if (source == null) {
+            return descendants.isEmpty() ? "" : "may need the child rows, and the account may not read its source";
+        }
+        if (RAISES_ERROR.matcher(source).find()) {
+            return "can raise an error when a family is already half deleted";
+        }
+        // A trigger that only deletes the children has the same result if they are gone already.
+        String withoutDeletes = source.replaceAll("(?i)\\bDELETE\\s+FROM(\\s+ONLY)?\\b", "");
+        Set<String> names = new HashSet<>(SqlWords.reads(withoutDeletes));
+        SqlWords.writes(withoutDeletes).forEach(write -> names.add(write.table()));
+        for (String name : names) {
+            for (String used : catalog.tablesNamed(name)) {
+                for (FamilyTable child : descendants) {
+                    if (catalog.family(used).equals(catalog.family(child.table()))) {
+                        return "uses " + child.name() + ", whose rows would be gone before the trigger runs";
+                    }
+                }
+            }
+        }
+        return "";
+    }
+
+    /** Returns null if the account may not read one of the bodies. */
+    private @Nullable String sourceWithCalledRoutines(Catalog.Routine trigger) throws SQLException {
+        List<Catalog.Routine> routines = new ArrayList<>(List.of(trigger));
+        StringBuilder sources = new StringBuilder();
+        for (int i = 0; i < routines.size(); i++) {
+            String source = routines.get(i).source();
+            if (source == null) {
+                return null;
+            }
+            sources.append(source).append(";\n");
+            for (Catalog.Routine called : catalog.routines(SqlWords.calls(source))) {
+                if (!routines.contains(called)) {
+                    routines.add(called);
+                }
+            }
+        }
+        return sources.toString();
     }
 
     /** Whether the whole conjunct is {@code NOT EXISTS (SELECT …)} or {@code a NOT IN (SELECT b …)}. */
@@ -110,7 +174,8 @@ final class FamilyCheck {
         String ownFamily = catalog.family(key.table());
         Set<String> triggerWords = new HashSet<>();
         for (Catalog.Routine trigger : catalog.triggers(child.table(), Event.DELETE)) {
-            triggerWords.addAll(SqlWords.words(String.valueOf(trigger.source())));
+            String source = sourceWithCalledRoutines(trigger);
+            triggerWords.addAll(source == null ? testedColumns : SqlWords.words(source));
         }
         for (Effect effect : SideEffects.of(catalog, child.table(), Event.DELETE, null)) {
             String changed = effect.family();

@@ -277,4 +277,22 @@ interface ChildRowsContract {
             database().sql(trigger + "BEGIN " + body.replace("{fail}", "SIGNAL SQLSTATE '45000'") + "; END");
         }
     }
+
+    /** Only the direct replies were counted, and nothing warned of the transaction with all 1,000 rows. */
+    @Test
+    default void children_whenATableCascadesToItself_areReportedAsNotAllCounted() throws SQLException {
+        BusyDatabase db = database();
+        db.sql(
+                "CREATE TABLE posts (id INT PRIMARY KEY, parent INT,"
+                        + " FOREIGN KEY (parent) REFERENCES posts (id) ON DELETE CASCADE)",
+                "INSERT INTO posts VALUES (1, NULL), (2, 1), (3, 1)",
+                "INSERT INTO posts SELECT n, 2 FROM numbers WHERE n > 3");
+
+        db.run(new Task.Delete("posts", "id = 1", null)).next();
+
+        assertThat(db.notices)
+                .anyMatch(line -> line.startsWith("posts: at least 2 rows will be deleted"))
+                .anyMatch(line -> line.startsWith("Not all child rows were counted"))
+                .noneMatch(line -> line.contains("--children-first"));
+    }
 }

@@ -78,15 +78,24 @@ public final class CascadeReport {
      */
     public List<String> describe(@Nullable Parents parents) throws SQLException {
         long deadline = System.nanoTime() + COUNTING_TIME.toNanos();
+        List<List<ForeignKey>> chains = chains();
+        List<@Nullable Sample> samples = new ArrayList<>();
+        for (List<ForeignKey> chain : chains) {
+            samples.add(parents != null && System.nanoTime() - deadline < 0 ? sample(parents, chain) : null);
+        }
+        Set<String> undercounted = tablesReachedTwice(chains, samples);
         List<String> lines = new ArrayList<>();
         List<Sample> serverSide = new ArrayList<>();
         boolean isComplete = true;
-        for (List<ForeignKey> chain : chains()) {
+        for (int i = 0; i < chains.size(); i++) {
+            List<ForeignKey> chain = chains.get(i);
             ForeignKey last = chain.get(chain.size() - 1);
-            Sample sample = parents != null && System.nanoTime() - deadline < 0 ? sample(parents, chain) : null;
-            lines.add(plain(last.child()) + ": " + amount(sample) + " " + effect(last) + " (" + reference(last) + ")");
+            Sample sample = samples.get(i);
+            boolean isLowerBound = chain.stream().anyMatch(key -> undercounted.contains(key.parent()));
+            lines.add(plain(last.child()) + ": " + amount(sample, isLowerBound) + " " + effect(last) + " ("
+                    + reference(last) + ")");
             if (!isChildrenFirst || last.onDelete() == Rule.SET_NULL) {
-                isComplete &= sample != null && sample.parents() < SAMPLED_PARENTS && !sample.isCut();
+                isComplete &= sample != null && sample.parents() < SAMPLED_PARENTS && !sample.isCut() && !isLowerBound;
                 if (sample != null && sample.largestFamily() > 0) {
                     serverSide.add(sample);
                 }
@@ -94,9 +103,11 @@ public final class CascadeReport {
         }
         transactions.connection().setAutoCommit(true);
         long largest = serverSide.stream().mapToLong(Sample::largestFamily).sum();
-        String advice = isChildrenFirst ? "" : " --children-first deletes child rows in chunks.";
+        String advice = isChildrenFirst || chains.stream().anyMatch(CascadeReport::isCycle)
+                ? ""
+                : " --children-first deletes child rows in chunks.";
         if (largest > CHUNK_ROWS) {
-            boolean isCut = serverSide.stream().anyMatch(Sample::isCut);
+            boolean isCut = !undercounted.isEmpty() || serverSide.stream().anyMatch(Sample::isCut);
             lines.add("Warning: deleting one row of " + plain(table) + " can change " + number(largest)
                     + (isCut ? " or more" : "") + " other rows in one transaction, which freno cannot throttle."
                     + advice);
@@ -105,6 +116,32 @@ public final class CascadeReport {
                     + " has many, the server changes them in one transaction." + advice);
         }
         return lines;
+    }
+
+    /**
+     * The tables that lose rows through a second chain, as a table does that cascades to itself. {@link #chains} does
+     * not continue from those rows, so the counts below these tables are too low.
+     */
+    private static Set<String> tablesReachedTwice(List<List<ForeignKey>> chains, List<@Nullable Sample> samples) {
+        Set<String> reached = new HashSet<>();
+        Set<String> reachedTwice = new HashSet<>();
+        for (int i = 0; i < chains.size(); i++) {
+            ForeignKey last = chains.get(i).get(chains.get(i).size() - 1);
+            Sample sample = samples.get(i);
+            reached.add(last.parent());
+            if (last.onDelete() != Rule.SET_NULL
+                    && !reached.add(last.child())
+                    && (sample == null || sample.rows() > 0)) {
+                reachedTwice.add(last.child());
+            }
+        }
+        return reachedTwice;
+    }
+
+    private static boolean isCycle(List<ForeignKey> chain) {
+        ForeignKey last = chain.get(chain.size() - 1);
+        return last.onDelete() != Rule.SET_NULL
+                && chain.stream().anyMatch(key -> key.parent().equals(last.child()));
     }
 
     /**
@@ -165,14 +202,15 @@ public final class CascadeReport {
         }
     }
 
-    private static String amount(@Nullable Sample sample) {
+    private static String amount(@Nullable Sample sample, boolean isLowerBound) {
         if (sample == null) {
             return "an unknown number of rows";
         }
         if (sample.isCut()) {
             return "at least " + number(sample.rows()) + " rows";
         }
-        String rows = number(sample.rows()) + (sample.rows() == 1 ? " row" : " rows");
+        String rows =
+                (isLowerBound ? "at least " : "") + number(sample.rows()) + (sample.rows() == 1 ? " row" : " rows");
         return sample.parents() < SAMPLED_PARENTS
                 ? rows
                 : rows + " for the first " + number(SAMPLED_PARENTS) + " matching rows";

@@ -175,4 +175,24 @@ class BusyDatabaseIT extends BusyDatabaseContract {
 
         assertThat(count("prices")).isOne();
     }
+
+    /** In a {@code NOT NULL} column, {@code IS NULL} is true for a zero date, so those rows were copied twice. */
+    @Test
+    void keyless_whenTheIndexHasZeroDates_copiesEachRowOnce() throws SQLException {
+        sql(
+                "SET sql_mode = ''",
+                "CREATE TABLE samples (taken DATETIME NOT NULL, KEY (taken))",
+                "CREATE TABLE old_samples (taken DATETIME)",
+                "INSERT INTO samples VALUES ('0000-00-00'), ('2020-01-01')");
+        Task task =
+                new Task.Statements("samples", List.of("INSERT INTO old_samples SELECT * FROM samples WHERE {chunk}"));
+
+        finish(run(task, () -> {
+            Connection lenient = connect();
+            Sql.execute(lenient, "SET sql_mode = ''");
+            return lenient;
+        }));
+
+        assertThat(count("old_samples")).isEqualTo(2);
+    }
 }

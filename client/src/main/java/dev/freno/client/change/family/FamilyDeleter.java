@@ -371,10 +371,10 @@ public final class FamilyDeleter {
     }
 
     /** The condition for the rows for which {@link #isUnreferable} is true. */
-    private static Condition unreferable(FamilyTable table) {
+    private Condition unreferable(FamilyTable table) {
         String sql = table.links().stream()
                 .map(link -> link.parentColumns().stream()
-                        .map(column -> column.name() + " IS NULL")
+                        .map(column -> dialect.isNull(column.name()))
                         .collect(Collectors.joining(" OR ", "(", ")")))
                 .distinct()
                 .collect(Collectors.joining(" AND ", "(", ")"));

@@ -69,9 +69,9 @@ final class KeylessCopyChunker implements Chunker {
                 && Sql.text(connection, largeGroup).isEmpty();
     }
 
-    private static Condition withNull(TableKey key) {
+    private Condition withNull(TableKey key) {
         return new Condition(
-                key.names().stream().map(name -> name + " IS NULL").collect(Collectors.joining(" OR ", "(", ")")),
+                key.names().stream().map(transactions.dialect()::isNull).collect(Collectors.joining(" OR ", "(", ")")),
                 List.of());
     }
 

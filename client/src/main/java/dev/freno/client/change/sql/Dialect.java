@@ -58,6 +58,11 @@ public interface Dialect {
     /** Whether {@code ORDER BY} returns {@code NULL} before all other values. */
     boolean sortsNullsFirst();
 
+    /** The condition that is true exactly if a column is {@code NULL}. */
+    default String isNull(String column) {
+        return column + " IS NULL";
+    }
+
     /** Builds the SQL condition that selects the rows with the given keys, such as {@code id IN (?, ?)}. */
     Condition listed(List<Column> columns, List<Key> keys);
 

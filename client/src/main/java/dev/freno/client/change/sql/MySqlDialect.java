@@ -103,6 +103,12 @@ final class MySqlDialect implements Dialect {
         return true;
     }
 
+    /** {@code IS NULL} would also be true for {@code '0000-00-00'} in a date column that is {@code NOT NULL}. */
+    @Override
+    public String isNull(String column) {
+        return column + " <=> NULL";
+    }
+
     /**
      * Hashes each column with {@code CRC32} first, because strings with different collations cannot be concatenated.
      */

@@ -170,4 +170,22 @@ interface KeylessTableContract {
         assertThat(db.count("samples WHERE level IS NULL OR level < 3")).isEqualTo(2_000);
         assertThat(db.count("old_samples")).isZero();
     }
+
+    /** A new row took the place of a row that had moved. The count was right, so the job ended without that row. */
+    @Test
+    default void keyless_whenAnotherRowReplacesAListedRow_deletesBoth() throws SQLException {
+        BusyDatabase db = database();
+        createSamples("clock");
+        db.sql(db.isPostgres() ? "ANALYZE samples" : "ANALYZE TABLE samples");
+        ChangeJob job = db.run(new Task.Delete("samples", "clock <= 3", null));
+        job.next();
+        job.next();
+
+        db.sql(
+                "UPDATE samples SET clock = 0 WHERE clock = 1",
+                "INSERT INTO samples VALUES (1, 1, 'new', 1), (1, 1, 'new', 1)");
+        finish(job);
+
+        assertThat(db.count("samples WHERE clock <= 3")).isZero();
+    }
 }

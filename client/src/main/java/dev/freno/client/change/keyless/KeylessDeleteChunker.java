@@ -37,6 +37,12 @@ final class KeylessDeleteChunker implements Chunker {
 
     private Listing listing = new Listing(-1, List.of(), 0);
 
+    /**
+     * Whether this run has already deleted as many rows as one search had found. That count alone proves too little: a
+     * new matching row can have taken the location of a row that an update has moved.
+     */
+    private boolean hasSearchedAgain;
+
     KeylessDeleteChunker(
             Transactions transactions, RowLocator locator, MatchingRows matching, boolean hasPass, long estimatedRows) {
         this.transactions = transactions;
@@ -125,7 +131,9 @@ final class KeylessDeleteChunker implements Chunker {
         }
         long deleted = before.changed() - progress.deletedBefore();
         if (listing.isComplete() && deleted >= listing.rows()) {
-            return new Chunk(null, 0, before.finish());
+            Position after = hasSearchedAgain ? before.finish() : search(before, progress.misses());
+            hasSearchedAgain = true;
+            return new Chunk(null, 0, after);
         }
         boolean isMiss = listing.isComplete() || deleted == 0;
         return new Chunk(null, 0, search(before, progress.misses() + (isMiss ? 1 : 0)));

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.freno.client.change.plan.Task;
 import dev.freno.client.change.sql.Sessions;
 import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.SqlFailure;
 import dev.freno.lab.DatabaseServer;
 import dev.freno.lab.LabConfig;
 import dev.freno.lab.PostgresCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -212,5 +214,48 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
         }
 
         assertThat(count("orders")).isEqualTo(1_000);
+    }
+
+    /** A primary key does not cover inheriting tables. Rows were changed because a row with their key matched. */
+    @Test
+    void keyList_whenAnInheritingTableRepeatsAKey_changesNoRowThatDoesNotMatch() throws SQLException {
+        createCounters();
+        sql("CREATE TABLE more_counters () INHERITS (counters)", "INSERT INTO more_counters VALUES (1, 7)");
+        String belowAverage = "n < (SELECT AVG(n) FROM counters) AND id < 9";
+
+        for (Task task : List.of(
+                new Task.Delete("counters", belowAverage, null), new Task.Update("counters", "n = -1", belowAverage))) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> finish(run(task)))
+                    .withMessageContaining("same key");
+        }
+
+        assertThat(count("more_counters WHERE n = 7")).isOne();
+    }
+
+    /** Two rows with one key were listed for different chunks, and both chunks updated both rows. */
+    @Test
+    void update_alongAnIndexWhenAnInheritingTableRepeatsAKey_changesEachRowOnce() throws SQLException {
+        sql(
+                "CREATE TABLE counters (id INT PRIMARY KEY, n INT, day INT)",
+                "CREATE TABLE more_counters () INHERITS (counters)",
+                "INSERT INTO counters SELECT n, 0, n FROM numbers",
+                "INSERT INTO more_counters VALUES (100, 0, 100)",
+                "CREATE INDEX ON counters (day)",
+                "CREATE INDEX ON more_counters (day)",
+                "ANALYZE counters, more_counters");
+        ChangeJob job = run(new Task.Update("counters", "n = n + 1", "day <= 150"), () -> {
+            Connection connection = connect();
+            Sql.execute(connection, "SET enable_seqscan = off");
+            return connection;
+        });
+
+        for (Step step = job.next(); !(step instanceof Step.Done done && done.isLast()); step = job.next()) {
+            if (step instanceof Step.Failed failed && failed.failure().kind() != SqlFailure.Kind.BUSY) {
+                throw failed.failure().cause();
+            }
+        }
+
+        assertThat(count("counters WHERE n = 1")).isEqualTo(151);
     }
 }

@@ -125,6 +125,11 @@ public final class IndexChunker implements Chunker {
             rowsInPass = page.keys().size();
         }
         int end = Math.min(page.keys().size(), offset + rows);
+        // With PostgreSQL's table inheritance, several rows can have one key. Two chunks would both update all of them.
+        while (end < page.keys().size()
+                && page.keys().get(end).equals(page.keys().get(end - 1))) {
+            end++;
+        }
         List<Key> keys = page.keys().subList(offset, end);
         String at = matching.isGone() || keys.isEmpty()
                 ? before.at()

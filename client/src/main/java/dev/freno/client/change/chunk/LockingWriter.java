@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,8 +97,14 @@ public final class LockingWriter implements ChunkWriter {
             checkNoChildren(connection, move, rows);
             deletedBefore = dialect.rowsDeletedBySession(connection);
         }
-        Result result = statements.write(connection, new Request(rows, keys.size(), keys.size(), null));
+        Result result = statements.write(connection, new Request(rows, Long.MAX_VALUE, keys.size(), null));
         long affected = result.tables().get(result.tables().size() - 1).rows();
+        // The statements select by key alone, and on PostgreSQL a primary key does not cover inheriting tables.
+        if (affected > (move == null ? Set.copyOf(keys).size() : keys.size())) {
+            throw new IllegalStateException(
+                    "rolled back, because several rows of " + plan.key().table()
+                            + " and of the tables that inherit from it have the same key. Run a job for each of these tables");
+        }
         // The DELETE can affect fewer rows than were locked: either ON DELETE CASCADE removed some of the rows first,
         // or a trigger or a row security policy kept them. Count the rows that remain.
         long kept = matching.isGone() && affected < keys.size() ? plan.key().count(connection, rows) : 0;

@@ -258,4 +258,18 @@ class BusyDatabasePostgresIT extends BusyDatabaseContract {
 
         assertThat(count("counters WHERE n = 1")).isEqualTo(151);
     }
+
+    /** The rows of the inheriting table were deleted, and their copies lacked its own column. */
+    @Test
+    void move_whenAnInheritingTableHasMoreColumns_isRefused() throws SQLException {
+        sql(
+                "CREATE TABLE events (day INT)",
+                "CREATE TABLE old_events (day INT)",
+                "CREATE TABLE payments (amount INT) INHERITS (events)",
+                "INSERT INTO payments VALUES (1, 50)");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> finish(run(new Task.Delete("events", "true", "old_events"))))
+                .withMessageContaining("payments.amount");
+    }
 }

@@ -23,6 +23,15 @@ final class ArchiveColumns {
     /** More decimal places than any type with a fixed scale has. */
     private static final int ANY_SCALE = 10_000;
 
+    /** Finds a stored column that only an inheriting table has. A query on the parent table cannot read it. */
+    private static final String COLUMN_OF_INHERITING_TABLE = """
+            WITH RECURSIVE child (id) AS (
+              SELECT inhrelid FROM pg_inherits WHERE inhparent = to_regclass(?)
+              UNION SELECT inhrelid FROM pg_inherits JOIN child ON inhparent = id)
+            SELECT id::regclass || '.' || attname FROM child JOIN pg_attribute ON attrelid = id
+            WHERE attnum > 0 AND NOT attisdropped AND attgenerated = ''
+              AND attname NOT IN (SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?)) LIMIT 1""";
+
     private ArchiveColumns() {}
 
     /** The {@code INSERT … SELECT} that copies all columns, without a condition. */
@@ -31,6 +40,13 @@ final class ArchiveColumns {
         List<String> writable = dialect.columns(connection, archive);
         if (writable.isEmpty()) {
             throw new IllegalArgumentException("there is no table " + archive + ". Create it like " + table + " first");
+        }
+        String lostColumn = dialect instanceof PostgreSqlDialect
+                ? Sql.text(connection, COLUMN_OF_INHERITING_TABLE, table, table)
+                : "";
+        if (!lostColumn.isEmpty()) {
+            throw new IllegalArgumentException("a move from " + table + " also deletes rows of the tables that inherit"
+                    + " from it, and would lose " + lostColumn + ". Move each of these tables in a job of its own");
         }
         // SELECT * fails for an account that may read only some columns, which are all that the catalog shows it.
         Map<String, ColumnType> types = Sql.resultColumns(connection, table);

@@ -80,7 +80,7 @@ public record ChangePlan(
 
     private static ChangePlan unchecked(Connection connection, Dialect dialect, Task task) throws SQLException {
         if (task instanceof Task.Statements own) {
-            return StatementCheck.work(connection, dialect, own);
+            return StatementPlanner.plan(connection, dialect, own);
         }
         if (task instanceof Task.Update update) {
             TableKey key = TableKey.of(connection, dialect, update.table());

@@ -216,7 +216,7 @@ final class Joins {
         return inner.tail == inner.end
                 && inner.sources.stream().noneMatch(source -> source.join() == Join.OTHER)
                 && IntStream.range(inner.verb, inner.end)
-                        .noneMatch(i -> StatementCheck.needsWholeTable(sql, i) && sql.query(i) == inner.verb);
+                        .noneMatch(i -> WholeTableClauses.needsWholeTable(sql, i) && sql.query(i) == inner.verb);
     }
 
     /** The plain columns in the select list of a subquery that the join compares with a column of the driver. */

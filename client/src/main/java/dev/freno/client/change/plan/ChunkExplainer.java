@@ -1,0 +1,78 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.Dialect;
+import dev.freno.client.change.sql.Sql;
+import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.sql.Template;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import javax.xml.xpath.XPathExpressionException;
+import javax.xml.xpath.XPathFactory;
+import org.xml.sax.InputSource;
+
+/**
+ * Uses {@code EXPLAIN} to confirm that {@code {chunk}} limits a statement: if {@code {chunk}} is replaced by {@code
+ * FALSE}, the query plan must read no rows. {@code paid OR lost AND {chunk}} fails this test.
+ */
+final class ChunkExplainer {
+    /**
+     * Finds scans in PostgreSQL's plan that are neither below a false condition nor part of a subquery for one value.
+     */
+    private static final String READING = """
+            boolean(//Plan[contains(Node-Type, 'Scan') and Node-Type != 'Subquery Scan']
+              [Node-Type != 'CTE Scan' or //Plan[starts-with(Subplan-Name, 'CTE ') and Node-Type != 'ModifyTable']]
+              [not(ancestor-or-self::Plan[One-Time-Filter = 'false' or Node-Type != 'ModifyTable'
+                and (Parent-Relationship = 'InitPlan' or Parent-Relationship = 'SubPlan')])])""";
+
+    /** The values of {@code select_type} in the plans of MySQL and MariaDB for steps outside of subqueries. */
+    private static final Set<String> OUTER =
+            Set.of("SIMPLE", "PRIMARY", "UNION", "INSERT", "REPLACE", "UPDATE", "DELETE");
+
+    private final Connection connection;
+    private final Dialect dialect;
+    private final TableKey key;
+
+    ChunkExplainer(Connection connection, Dialect dialect, TableKey key) {
+        this.connection = connection;
+        this.dialect = dialect;
+        this.key = key;
+    }
+
+    /** Whether the plan reads rows if only the {@code {chunk}} with this index has any; -1 for none of them. */
+    boolean readsRows(Template part, int chunk) throws SQLException {
+        AtomicInteger next = new AtomicInteger();
+        // The key's columns are named so that the database reports an ambiguous or unknown one.
+        String sql = part.with(alias -> key.of(alias).names().stream()
+                .map(name -> name + " = " + name)
+                .collect(Collectors.joining(
+                        " AND ", next.getAndIncrement() == chunk ? "(TRUE OR " : "(FALSE AND ", ")")));
+        if (part.syntax.isPostgres) {
+            String plan = Sql.text(connection, "EXPLAIN (VERBOSE, COSTS OFF, FORMAT XML) " + sql);
+            try {
+                return XPathFactory.newInstance()
+                        .newXPath()
+                        .evaluate(
+                                READING,
+                                new InputSource(new StringReader(plan.replaceFirst(" xmlns=\"[^\"]*\"", "")
+                                        .replaceAll("\\p{Cntrl}", " "))))
+                        .equals("true");
+            } catch (XPathExpressionException e) {
+                throw new IllegalStateException("no plan: " + plan, e);
+            }
+        }
+        // MariaDB folds a false condition with a subquery only in a SELECT.
+        Template full = part.of(sql);
+        int where = full.find(0, "WHERE");
+        boolean isChange = (full.is(0, "DELETE") || full.is(0, "UPDATE")) && where < full.tokens.size();
+        String query = isChange
+                ? "SELECT 1 FROM " + RowChange.from(full) + " " + full.text(where, full.find(where, "RETURNING"))
+                : sql;
+        return Sql.rows(connection, dialect.explain() + query).stream()
+                .anyMatch(step -> OUTER.contains(step.getOrDefault("select_type", ""))
+                        && !"Impossible WHERE".equals(step.get("extra")));
+    }
+}

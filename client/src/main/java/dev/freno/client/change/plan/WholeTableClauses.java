@@ -1,0 +1,110 @@
+package dev.freno.client.change.plan;
+
+import dev.freno.client.change.sql.Query;
+import dev.freno.client.change.sql.SqlTokenizer.Token;
+import dev.freno.client.change.sql.TableKey;
+import dev.freno.client.change.sql.Template;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the clauses that need all rows of a table at once, such as {@code GROUP BY}, {@code DISTINCT} and {@code LIMIT}.
+ * Applied to each chunk separately, they would have another result.
+ */
+final class WholeTableClauses {
+    /** Keywords that make a statement skip rows of its chunk, which the job would never visit again. */
+    private static final Set<String> LIMITS = Set.of("LIMIT", "FETCH", "SKIP");
+
+    /** Keywords whose result for the whole table is not the union of their results for its chunks. */
+    private static final Set<String> WHOLE =
+            Set.of("GROUP", "DISTINCT", "DISTINCTROW", "HAVING", "OVER", "UNION", "EXCEPT", "INTERSECT", "RECURSIVE");
+
+    private static final Pattern AGGREGATE =
+            Pattern.compile("(?i)ANY_VALUE|AVG|\\w*AGG|(BIT|BOOL)_(AND|OR|XOR)|CORR|COUNT|COVAR_\\w+|EVERY|GROUP_CONCAT"
+                    + "|MAX|MIN|MODE|PERCENTILE_\\w+|REGR_\\w+|ST_COLLECT|STD\\w*|SUM|VAR\\w*");
+
+    /** An upsert that adds the new sums to the stored ones, so that the sums of the chunks add up. */
+    private static final Pattern ADDING_UPSERT = Pattern.compile("(?i).*(?:ONDUPLICATEKEYUPDATE|DOUPDATESET)"
+            + "(?:(\\w+)=(?:(?:\\w+\\.)?\\1\\+(?:VALUES\\(\\1\\)|EXCLUDED\\.\\1)"
+            + "|(?:VALUES\\(\\1\\)|EXCLUDED\\.\\1)\\+(?!EXCLUDED)(?:\\w+\\.)?\\1)(?:,|$))+");
+
+    private WholeTableClauses() {}
+
+    /** Refuses a statement that applies such a clause to the rows of its chunk. */
+    static void check(Template part, TableKey key) {
+        List<String> whole = IntStream.range(0, part.tokens.size())
+                .filter(i -> needsWholeTable(part, i) && isAroundChunk(part, i) && !isOfGroupsByKey(part, i, key))
+                .mapToObj(i -> part.tokens.get(i).text().toUpperCase(Locale.ROOT))
+                .toList();
+        if (!whole.isEmpty() && !addsUp(part)) {
+            String why = LIMITS.contains(whole.get(0))
+                    ? " would leave out rows of the chunk. Remove it"
+                    : " would return something else for a chunk than for the whole table";
+            throw StatementCheck.refusal(part, whole.get(0) + why);
+        }
+    }
+
+    static boolean needsWholeTable(Template part, int i) {
+        return (part.isKeyword(i, WHOLE) && !(part.is(i, "UNION") && part.is(i + 1, "ALL")))
+                || (part.isKeyword(i, LIMITS) && (!part.is(i, "SKIP") || part.is(i + 1, "LOCKED")))
+                || (part.is(i + 1, "(")
+                        && AGGREGATE.matcher(part.tokens.get(i).text()).matches());
+    }
+
+    /**
+     * Whether a token is in the query with the {@code {chunk}}, or in a query around it. After {@code WITH}, each query
+     * can read the chunk's rows, except the subqueries of the chunk's own query.
+     */
+    private static boolean isAroundChunk(Template part, int i) {
+        int query = part.query(i);
+        int first = part.query(part.chunks().get(0));
+        boolean isInSubquery = part.chunks().size() == 1
+                && query > first
+                && IntStream.iterate(query, verb -> verb >= 0, part::query).anyMatch(verb -> verb == first);
+        return (part.find(0, "WITH") < part.tokens.size() && !isInSubquery)
+                || part.chunks().stream()
+                        .flatMapToInt(chunk -> IntStream.iterate(part.query(chunk), verb -> verb >= 0, part::query))
+                        .anyMatch(verb -> verb == query);
+    }
+
+    /** Whether a word belongs to the grouping of a query in which each group is one row of the chunk. */
+    private static boolean isOfGroupsByKey(Template part, int i, TableKey key) {
+        int chunk = part.chunks().get(0);
+        boolean isGrouping = part.isKeyword(i, Set.of("GROUP", "HAVING"))
+                || (part.is(i + 1, "(")
+                        && AGGREGATE.matcher(part.text(i, i + 1)).matches())
+                || (part.is(i, "DISTINCT") && part.is(i - 1, "("));
+        if (!isGrouping
+                || !key.isUnique()
+                || !part.is(part.query(i), "SELECT")
+                || part.query(i) != part.query(chunk)
+                || part.has(Set.of("ROLLUP", "CUBE", "GROUPING"))) {
+            return false;
+        }
+        Query query = new Query(part, part.query(i));
+        Query.Span list = new Query.Span(query.tail + 2, query.find(query.tail, query.end, "HAVING", "ORDER", "ON"));
+        List<String> groups = !part.is(query.tail, "GROUP")
+                ? List.of()
+                : query.items(list).stream()
+                        .map(group -> comparable(part.text(group.start(), group.end())))
+                        .toList();
+        return key.of(part.tokens.get(chunk).alias()).names().stream()
+                .allMatch(column -> groups.contains(comparable(column)));
+    }
+
+    private static String comparable(String column) {
+        return column.replaceAll("[`\"]", "").toLowerCase(Locale.ROOT);
+    }
+
+    private static boolean addsUp(Template part) {
+        String text = part.tokens.stream().map(Token::text).collect(Collectors.joining());
+        return ADDING_UPSERT.matcher(text.replaceAll("[`\"]", "")).matches()
+                && IntStream.range(0, part.tokens.size())
+                        .noneMatch(
+                                i -> needsWholeTable(part, i) && !part.isKeyword(i, Set.of("GROUP", "SUM", "COUNT")));
+    }
+}

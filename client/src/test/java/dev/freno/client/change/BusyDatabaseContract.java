@@ -294,4 +294,35 @@ abstract class BusyDatabaseContract extends CheckpointContract implements Keyles
 
         assertThat(count("old_prices WHERE twice = 8 AND net = 1.2345")).isOne();
     }
+
+    /** Only the cascades of the reading statement itself were compared with its condition. */
+    @Test
+    void statements_thatReadWhatALaterStatementCascadesTo_areRefused() throws SQLException {
+        createCartsAndOrders();
+        String first = "DELETE FROM numbers WHERE n IN (SELECT id FROM carts WHERE %s AND {chunk})";
+        String second = "DELETE FROM carts WHERE {chunk}";
+        Task wrong = new Task.Statements(null, List.of(first.formatted("(SELECT COUNT(*) FROM orders) > 5"), second));
+        Task right =
+                new Task.Statements(null, List.of(first.formatted("id NOT IN (SELECT cart_id FROM orders)"), second));
+
+        assertThatIllegalArgumentException().isThrownBy(run(wrong)::next).withMessageContaining("the foreign key");
+        assertThat(run(right).next()).isInstanceOf(Step.Ready.class);
+    }
+
+    /** Functions were only examined in an {@code UPDATE}, so the count fell with each chunk, and rows were left. */
+    @Test
+    void statements_whoseFunctionReadsWhatTheyDelete_areRefused() throws SQLException {
+        createCounters();
+        sql(
+                isPostgres()
+                        ? "CREATE FUNCTION how_many() RETURNS BIGINT STABLE LANGUAGE sql AS 'SELECT COUNT(*) FROM counters'"
+                        : "CREATE FUNCTION how_many() RETURNS INT READS SQL DATA RETURN (SELECT COUNT(*) FROM counters)");
+        Task task = new Task.Statements(
+                null,
+                List.of(
+                        "DELETE FROM numbers WHERE n IN (SELECT id FROM counters WHERE how_many() > 500 AND {chunk})",
+                        "DELETE FROM counters WHERE {chunk}"));
+
+        assertThatIllegalArgumentException().isThrownBy(run(task)::next).withMessageContaining("order of the rows");
+    }
 }

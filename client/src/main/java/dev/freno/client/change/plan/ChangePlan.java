@@ -134,10 +134,17 @@ public record ChangePlan(
                 ? SideEffects.of(catalog, table, Event.DELETE, null)
                 : SideEffects.of(catalog, table, Event.UPDATE, assigned);
         Move move = null;
-        boolean hasKnownValues = set != null && dependencies.checkFunctions(table, condition.of(set), assigned);
+        boolean hasKnownValues = set != null
+                && TableReads.of(catalog, condition.of(set)).hiddenFunction().isEmpty();
         if (set != null) {
             new StatementCheck(connection, dialect, key).checkKey(statements.get(0));
-            dependencies.checkReads(table, tablesOfNewValues(connection, dialect, chosen.get(0), key));
+            ReadWriteOverlap overlap = new ReadWriteOverlap(dependencies);
+            overlap.addWrites(chosen.get(0));
+            overlap.addFunctionReads(set);
+            for (String read : tablesOfNewValues(connection, dialect, chosen.get(0), key)) {
+                overlap.addTableRead(read);
+            }
+            overlap.check();
         } else {
             if (!copies.isEmpty()) {
                 move = new MoveCheck(connection, dialect, dependencies).check(table, rows.from(), condition);

@@ -1,5 +1,6 @@
 package dev.freno.client.change.plan;
 
+import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.Template;
 import dev.freno.client.change.sql.Template.Use;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recognises subqueries that read only the rows which belong to the tested row, such as its own children:
@@ -61,6 +63,18 @@ final class Correlation {
             rowNames.add(alias(use));
         }
         return isSame;
+    }
+
+    /**
+     * Whether a subquery reads only the rows that refer to the tested row through a foreign key. The {@code IN} form
+     * requires {@code CASCADE}: {@code SET NULL} would add a NULL to the list, and make {@code NOT IN} true for no row.
+     */
+    boolean readsOwnChildren(@Nullable Use use, @Nullable ForeignKey key) {
+        return use != null
+                && key != null
+                && (isJoinedTo(use, key.columns(), key.parentColumns())
+                        || (key.onDelete() == ForeignKey.Rule.CASCADE
+                                && isSelectedFor(use, key.columns(), key.parentColumns())));
     }
 
     /** Whether {@code WHERE} or {@code ON} demands that these columns of a table equal those of the tested row. */

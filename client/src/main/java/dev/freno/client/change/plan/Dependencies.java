@@ -6,7 +6,6 @@ import dev.freno.client.change.plan.TableReads.Read;
 import dev.freno.client.change.sql.Catalog;
 import dev.freno.client.change.sql.Catalog.Event;
 import dev.freno.client.change.sql.Dialect;
-import dev.freno.client.change.sql.ForeignKey;
 import dev.freno.client.change.sql.PostgreSqlDialect;
 import dev.freno.client.change.sql.Sql;
 import dev.freno.client.change.sql.SqlFailure;
@@ -15,7 +14,6 @@ import dev.freno.client.change.sql.Template;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +21,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares what a job reads with what it changes. If the two overlap, each chunk would see the results of the chunks
@@ -127,22 +124,12 @@ public final class Dependencies {
         for (Read read : reads.tables()) {
             for (Effect effect : read.family().equals(family) ? List.<Effect>of() : effects) {
                 boolean overlaps = effect.family() == null || effect.family().equals(read.family());
-                if (overlaps && !readsOwnChildren(correlation, read, effect.foreignKey())) {
+                if (overlaps && !correlation.readsOwnChildren(read.use(), effect.foreignKey())) {
                     return "the condition reads " + shown(read.table()) + ", which " + effect.cause() + " can change";
                 }
             }
         }
         return "";
-    }
-
-    /** {@code SET NULL} would add a NULL to the list of {@code NOT IN}, which is then true for no row. */
-    private static boolean readsOwnChildren(Correlation correlation, Read read, @Nullable ForeignKey key) {
-        Template.Use use = read.use();
-        return use != null
-                && key != null
-                && (correlation.isJoinedTo(use, key.columns(), key.parentColumns())
-                        || (key.onDelete() == ForeignKey.Rule.CASCADE
-                                && correlation.isSelectedFor(use, key.columns(), key.parentColumns())));
     }
 
     /** Why changing one row can make another row of the table begin or stop to match; empty if it cannot. */
@@ -197,78 +184,6 @@ public final class Dependencies {
 
     private static boolean isSameTable(String fullName, String table) {
         return fullName.equals(table) || fullName.endsWith("`." + table);
-    }
-
-    /**
-     * Refuses statements whose new values, or whose conditions in a join, would be different in each chunk.
-     *
-     * @param table the one that is changed
-     * @param read the tables that new values or conditions come from
-     */
-    public void checkReads(String table, Collection<String> read) throws SQLException {
-        String family = catalog.family(table);
-        List<Effect> effects = read.isEmpty() ? List.of() : SideEffects.of(catalog, table, Event.UPDATE, Set.of());
-        for (String other : read) {
-            String name = catalog.fullName(other);
-            if (name.isEmpty()) {
-                continue; // the name of a WITH query
-            }
-            TableReads reads = TableReads.ofTable(catalog, name);
-            String cause = reads.mayRead(family) ? "the job" : "";
-            for (Effect effect : effects) {
-                // If the body of a trigger is hidden from the account, nothing suggests that it changes this table.
-                String changed = effect.family();
-                if (cause.isEmpty() && (changed == null ? isPostgres : reads.mayRead(changed))) {
-                    cause = effect.cause();
-                }
-            }
-            if (!cause.isEmpty()) {
-                throw new IllegalArgumentException("this reads " + other + ", which " + cause
-                        + " can change, so the result would depend on the order of the rows."
-                        + " For new values, first write them into a table of their own");
-            }
-        }
-    }
-
-    /**
-     * Refuses a {@code DELETE} without a key list whose condition reads a table that its cascades or triggers change.
-     *
-     * @param name the alias of the table in the statement, or its name
-     */
-    void checkCascades(String table, String name, Template condition) throws SQLException {
-        if (condition.tables().isEmpty()) {
-            return;
-        }
-        List<Effect> effects = SideEffects.of(catalog, table, Event.DELETE, null);
-        for (String text : Conjuncts.of(condition)) {
-            Template conjunct = condition.of(text);
-            Correlation correlation = new Correlation(conjunct, name);
-            for (Read read : TableReads.of(catalog, conjunct).tables()) {
-                for (Effect effect : effects) {
-                    if (read.family().equals(effect.family())
-                            && !readsOwnChildren(correlation, read, effect.foreignKey())) {
-                        throw new IllegalArgumentException("this reads " + shown(read.table()) + ", which "
-                                + effect.cause() + " can change, so the result would depend on the order of the rows."
-                                + " First write the keys of the rows into a table of their own");
-                    }
-                }
-            }
-        }
-    }
-
-    /**
-     * Refuses an {@code UPDATE} that calls a stored function which reads what the update assigns.
-     *
-     * @return whether the bodies of all functions could be examined
-     */
-    boolean checkFunctions(String table, Template expression, Set<String> assigned) throws SQLException {
-        TableReads reads = TableReads.of(catalog, expression);
-        if (reads.functionMayRead(catalog.family(table), assigned)) {
-            throw new IllegalArgumentException("a function of this statement reads columns of " + shown(table)
-                    + " that the job changes, so the result would depend on the order of the rows."
-                    + " First write the new values into a table of their own");
-        }
-        return reads.hiddenFunction().isEmpty();
     }
 
     /**

@@ -36,9 +36,14 @@ final class SideEffects {
         boolean isOfTrigger() {
             return cause.startsWith(TRIGGER);
         }
+
+        boolean isOfForeignKey() {
+            return cause.startsWith(FOREIGN_KEY);
+        }
     }
 
     private static final String TRIGGER = "the trigger ";
+    private static final String FOREIGN_KEY = "the foreign key ";
 
     private final Catalog catalog;
     private final List<Effect> effects = new ArrayList<>();
@@ -92,7 +97,7 @@ final class SideEffects {
                         key.child(),
                         deletes ? Event.DELETE : Event.UPDATE,
                         deletes ? null : SqlWords.names(key.columns()),
-                        cause.isEmpty() ? "the foreign key " + key.name() : cause,
+                        cause.isEmpty() ? FOREIGN_KEY + key.name() : cause,
                         cause.isEmpty() ? key : null);
             }
         }

@@ -86,8 +86,7 @@ final class StatementCheck {
                 && RowChange.of(statements.get(1), key) != null;
         RowChange rows = null;
         int volatileStatements = 0;
-        Set<String> changed = new LinkedHashSet<>();
-        Set<String> read = new LinkedHashSet<>();
+        ReadWriteOverlap overlap = new ReadWriteOverlap(tables);
         for (Template part : parts) {
             checkLimit(part);
             Set<Use> limited = limited(part);
@@ -98,32 +97,23 @@ final class StatementCheck {
                 checkOnce(part, limited);
             }
             volatileStatements += parts.size() > 1 && isVolatile(part) ? 1 : 0;
-            Set<Use> own = part.changed();
-            rows = statements.size() == 1 && own.equals(limited) ? RowChange.of(part, key) : null;
-            own.forEach(use -> changed.add(use.table()));
-            for (Use use : rows == null && part.is(0, "UPDATE") ? own : Set.<Use>of()) {
-                tables.checkFunctions(
-                        use.table(), part.of(part.with(alias -> "TRUE")), ChangePlan.assignedColumns(part));
-            }
-            if (rows == null && !isMove && part.is(0, "DELETE")) {
-                checkCascades(part);
-            }
-            int end = isMove ? part.find(0, "WHERE") : part.tokens.size();
-            List<Use> others = part.tables().stream()
-                    .filter(use -> use.at() < end)
-                    .filter(use -> !own.contains(use) && !limited.contains(use) && !part.is(use.at() - 1, "INTO"))
-                    .filter(use -> part.chunks().stream()
-                            .noneMatch(i -> selectsKeysOfChunk(part, i) && part.query(part.query(i)) == use.query()))
-                    .toList();
-            for (Use use : rows == null ? others : List.<Use>of()) {
-                if (parts.size() > 1 || joins == null || !joins.isUnaffectedByEarlierChunks(use)) {
-                    read.add(use.table());
+            rows = statements.size() == 1 && part.changed().equals(limited) ? RowChange.of(part, key) : null;
+            if (rows == null) {
+                overlap.addWrites(part);
+                int end = isMove ? part.find(0, "WHERE") : part.tokens.size();
+                overlap.addFunctionReads(part.text(0, end));
+                for (Use use : tablesOutsideOfChunk(part, limited)) {
+                    if (use.at() < end
+                            && (parts.size() > 1 || joins == null || !joins.isUnaffectedByEarlierChunks(use))) {
+                        overlap.addTableRead(use.table());
+                    }
+                }
+                if (!isMove) {
+                    overlap.addConditionReads(part, limited);
                 }
             }
         }
-        for (String own : rows == null ? changed : Set.<String>of()) {
-            tables.checkReads(own, read);
-        }
+        overlap.check();
         if (volatileStatements > 1) {
             throw new IllegalArgumentException(
                     "chance or the clock can select other rows in the next statement. Write now()"
@@ -132,13 +122,14 @@ final class StatementCheck {
         return rows;
     }
 
-    private void checkCascades(Template delete) throws SQLException {
-        Query query = new Query(delete, 0);
-        for (Query.Source target : query.hasWhere() ? query.targets() : List.<Query.Source>of()) {
-            Template condition = delete.of(delete.of(query.condition()).with(alias -> "TRUE"));
-            List<String> name = delete.of(target.qualifier()).name(0);
-            tables.checkCascades(target.table(), name.get(name.size() - 1), condition);
-        }
+    /** The tables of which a statement can read rows that belong to other chunks. */
+    private List<Use> tablesOutsideOfChunk(Template part, Set<Use> limited) {
+        Set<Use> changed = part.changed();
+        return part.tables().stream()
+                .filter(use -> !changed.contains(use) && !limited.contains(use) && !part.is(use.at() - 1, "INTO"))
+                .filter(use -> part.chunks().stream()
+                        .noneMatch(i -> selectsKeysOfChunk(part, i) && part.query(part.query(i)) == use.query()))
+                .toList();
     }
 
     private void checkLimit(Template part) throws SQLException {

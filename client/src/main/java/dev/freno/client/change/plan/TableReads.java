@@ -58,6 +58,13 @@ public final class TableReads {
         return found;
     }
 
+    /** Finds only the tables that the stored functions in a piece of SQL read. */
+    static TableReads ofFunctions(Catalog catalog, String sql) throws SQLException {
+        TableReads found = new TableReads(catalog);
+        found.addCalledIn(sql);
+        return found;
+    }
+
     private void add(String table, Template.@Nullable Use use) throws SQLException {
         if (!catalog.isView(table)) {
             reads.add(new Read(table, catalog.family(table), use));
@@ -123,11 +130,9 @@ public final class TableReads {
         return !isComplete() || reads.stream().anyMatch(read -> read.family().equals(family));
     }
 
-    /** Whether a stored function reads a table of this family, and names one of these columns. */
-    boolean functionMayRead(String family, Set<String> columns) {
-        return columns.stream().anyMatch(wordsOfFunctions::contains)
-                && reads.stream()
-                        .anyMatch(read -> read.use() == null && read.family().equals(family));
+    /** All words in the bodies of the called functions, in lower case. They include each column that a body names. */
+    Set<String> wordsOfFunctions() {
+        return wordsOfFunctions;
     }
 
     boolean isEmpty() {

@@ -24,16 +24,19 @@ import org.jspecify.annotations.Nullable;
  * sample, so that it delays a job by a few seconds at most. Confined to a thread.
  */
 public final class CascadeReport {
-    /** The sample consists of the first so many matching rows of the job's table. */
+    /** How many matching rows of the job's table are sampled to count their child rows. */
     private static final int SAMPLED_PARENTS = 10_000;
 
-    /** The count of a table's rows stops here. */
+    /** The limit at which counting the rows of one child table stops. */
     private static final int COUNTED_CHILDREN = 100_000;
 
-    /** The size of a typical chunk. The real size follows from the speed of the server, which is not known yet. */
+    /**
+     * The chunk size assumed for the warning about large cascades. The real size depends on the server's speed, which
+     * is not yet known.
+     */
     private static final int CHUNK_ROWS = 1_000;
 
-    /** After this time, the remaining tables are named without a count. */
+    /** The time budget for counting child rows. Further child tables are reported without a count. */
     private static final Duration COUNTING_TIME = Duration.ofSeconds(3);
 
     private final Transactions transactions;
@@ -41,9 +44,12 @@ public final class CascadeReport {
     private final boolean isChildrenFirst;
 
     /**
-     * @param transactions connected, and in autocommit mode, which is restored afterwards
+     * Prepares a report without querying the database.
+     *
+     * @param transactions the job's connection, which must be in autocommit mode, and is left in that mode
      * @param table the quoted name of the table that the job deletes from
-     * @param isChildrenFirst whether the job deletes the children itself, also those without {@code ON DELETE CASCADE}
+     * @param isChildrenFirst whether the job runs with {@code --children-first}, and so also follows foreign keys
+     *     without {@code ON DELETE CASCADE}
      */
     public CascadeReport(Transactions transactions, String table, boolean isChildrenFirst) {
         this.transactions = transactions;
@@ -52,7 +58,7 @@ public final class CascadeReport {
     }
 
     /**
-     * The rows that a job deletes.
+     * The table and condition that select the parent rows which a job deletes.
      *
      * @param from the table as the condition names it, such as {@code orders o}
      * @param alias the prefix of its columns, such as {@code o.}; empty if there is none
@@ -60,10 +66,10 @@ public final class CascadeReport {
     public record Parents(String from, String alias, String where) {}
 
     /**
-     * The rows at the end of one chain of foreign keys that belong to the sampled parents.
+     * The number of rows that one chain of foreign keys reaches from the sampled parent rows.
      *
-     * @param parents how many parents are in the sample
-     * @param largestFamily the highest number of rows for one parent
+     * @param parents how many parent rows were sampled
+     * @param largestFamily the highest number of rows reached from one parent row
      */
     private record Sample(long parents, long rows, long largestFamily) {
         boolean isCut() {
@@ -72,9 +78,10 @@ public final class CascadeReport {
     }
 
     /**
-     * One sentence for each chain of foreign keys, and a warning if one parent has more descendants than a chunk.
+     * Returns a message for each affected child table, and a warning if one parent row has more descendants than a
+     * chunk has rows.
      *
-     * @param parents null if only the statements say which rows are deleted; then nothing is counted
+     * @param parents null if the job has no single condition; the child tables are then named without counts
      */
     public List<String> describe(@Nullable Parents parents) throws SQLException {
         long deadline = System.nanoTime() + COUNTING_TIME.toNanos();
@@ -119,8 +126,9 @@ public final class CascadeReport {
     }
 
     /**
-     * The tables that lose rows through a second chain, as a table does that cascades to itself. {@link #chains} does
-     * not continue from those rows, so the counts below these tables are too low.
+     * Returns the tables whose rows are deleted through more than one chain of foreign keys, such as a table that
+     * cascades to itself. Only the first chain is followed further, so the counts for their child tables are lower
+     * bounds.
      */
     private static Set<String> tablesReachedTwice(List<List<ForeignKey>> chains, List<@Nullable Sample> samples) {
         Set<String> reached = new HashSet<>();
@@ -145,8 +153,8 @@ public final class CascadeReport {
     }
 
     /**
-     * The chains of foreign keys that lead from the job's table to a changed table, shortest first. Each foreign key
-     * ends one chain, which keeps the list short for cycles and for tables that many chains lead to.
+     * Returns the chains of foreign keys from the job's table to each affected table, shortest first. A table's own
+     * foreign keys are followed only once, so that cycles end and the list stays short.
      */
     private List<List<ForeignKey>> chains() throws SQLException {
         Catalog ownDatabase = Catalog.of(transactions.connection(), transactions.dialect());
@@ -172,7 +180,10 @@ public final class CascadeReport {
         return chains;
     }
 
-    /** Null if the account may not read a table of the chain, or if the count takes longer than a chunk may. */
+    /**
+     * Counts the rows that a chain of foreign keys reaches. Returns null if the query fails, for example by a timeout
+     * or a missing privilege.
+     */
     private @Nullable Sample sample(Parents parents, List<ForeignKey> chain) throws SQLException {
         List<String> referenced = chain.get(0).parentColumns();
         String sampled = "(SELECT " + list(parents.alias(), referenced) + " FROM " + parents.from() + " WHERE ("
@@ -223,7 +234,7 @@ public final class CascadeReport {
         return isChildrenFirst ? "will be deleted first" : "will be deleted by ON DELETE CASCADE";
     }
 
-    /** For example {@code order_id refers to orders}. */
+    /** Describes a foreign key for a message, such as {@code order_id refers to orders}. */
     private String reference(ForeignKey key) throws SQLException {
         return String.join(", ", key.columns()).replace("`", "")
                 + (key.columns().size() == 1 ? " refers to " : " refer to ")

@@ -27,14 +27,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes locked rows with their families, from the leaves upwards, and never more rows in one transaction
- * than a chunk has. The package's description has an example. Confined to a thread.
+ * Implements {@code --children-first}: deletes locked parent rows after their descendants, and never more rows in one
+ * transaction than the chunk size. The package description has an example. Confined to a thread.
  */
 public final class FamilyDeleter {
-    /** A family of up to this many rows is never split, even if a busy server has made the chunks smaller. */
+    /**
+     * A parent and its descendants are deleted in one transaction if they are at most this many rows, even if the chunk
+     * size is smaller.
+     */
     private static final int SMALLEST_BUDGET = 100;
 
-    /** If so many transactions in a row are rolled back, the cause is the job itself and not another session. */
+    /**
+     * After this many consecutive rollbacks, the job fails: the cause is then probably a trigger, not a concurrent
+     * session.
+     */
     private static final int MOST_CONFLICTS = 5;
 
     private static final String FOREIGN_KEY_VIOLATION = "23503";
@@ -46,15 +52,19 @@ public final class FamilyDeleter {
     private final String alias;
     private final String where;
 
-    /** For each table, the average size of its rows' families in the last transaction. */
+    /**
+     * For each table, how many rows the last transaction had to delete per row of that table, including descendants.
+     */
     private final Map<String, Double> familySizes = new HashMap<>();
 
     private int conflicts;
 
     /**
+     * Prepares the deletion without querying the database.
+     *
      * @param key the unique key of the job's table
-     * @param from the job's table as the condition names it, such as {@code orders o}
-     * @param alias the prefix of its columns, such as {@code o.}; empty if there is none
+     * @param from the job's table with its alias, such as {@code orders o}
+     * @param alias the prefix of the table's columns, such as {@code o.}; empty if there is none
      * @param where the job's condition
      */
     public FamilyDeleter(Dialect dialect, FamilyTable root, TableKey key, String from, String alias, String where) {
@@ -67,25 +77,30 @@ public final class FamilyDeleter {
     }
 
     /**
-     * What one transaction has deleted.
+     * The result of one transaction.
      *
-     * @param rowsByTable the number of rows of each table, beginning with the job's table
-     * @param isFinished whether all parents are gone
+     * @param rowsByTable the number of deleted rows in each table, beginning with the job's table
+     * @param isFinished whether all parent rows of the chunk are deleted
      */
     public record Deleted(Map<String, Long> rowsByTable, boolean isFinished) {}
 
     /**
-     * A row that can have children.
+     * A row of a table that foreign keys refer to.
      *
-     * @param key its key if it is a row of the job's table, and null otherwise
-     * @param references for each link of its table, the values that children refer to; null if one of them is NULL
+     * @param key the row's key if the row is in the job's table; otherwise null
+     * @param references for each foreign key to the table, the row's referenced values; null if one of these values is
+     *     NULL
      */
     private record Parent(@Nullable Key key, List<@Nullable Key> references) {}
 
-    /** @param parents the deleted rows, if their children were deleted before; empty for a leaf */
+    /**
+     * One planned {@code DELETE} statement.
+     *
+     * @param parents the rows that the statement must delete; empty for a table without child tables
+     */
     private record Deletion(FamilyTable table, Condition rows, List<Parent> parents) {}
 
-    /** Some parents, and the deletions that remove all of their descendants, in the order of execution. */
+    /** Some parent rows, and the {@code DELETE} statements for all their descendants, in the order of execution. */
     private static final class Batch {
         final List<Parent> parents;
         final List<Deletion> deletions = new ArrayList<>();
@@ -100,12 +115,13 @@ public final class FamilyDeleter {
     }
 
     /**
-     * Deletes as many whole families of a chunk as fit into the open transaction, or a part of one large family.
+     * Deletes as many parent rows with all their descendants as fit into the open transaction. If not even the first
+     * parent fits, deletes only some of its descendants.
      *
-     * @param parents at least one
+     * @param parents the keys of the locked, matching rows; at least one
      * @param chunkSize how many rows of all tables together the transaction may delete
-     * @throws SQLTransientException if another session has interfered; the caller rolls back, and tries again
-     * @throws IllegalStateException if the same happens again and again
+     * @throws SQLTransientException if another session has interfered; the caller rolls back and retries
+     * @throws IllegalStateException if several consecutive transactions have failed in that way
      */
     public Deleted delete(Connection connection, List<Key> parents, int chunkSize) throws SQLException {
         Map<String, Long> counts = new LinkedHashMap<>();
@@ -115,7 +131,8 @@ public final class FamilyDeleter {
             conflicts = 0;
             return deleted;
         } catch (SQLException failed) {
-            // Without a lock on its parent, a child can be inserted after its siblings were deleted.
+            // If the account cannot lock parent rows, another session can insert a child just before its parent is
+            // deleted.
             if (FOREIGN_KEY_VIOLATION.equals(failed.getSQLState())
                     && !root.canLockAll()
                     && ++conflicts < MOST_CONFLICTS) {
@@ -134,7 +151,7 @@ public final class FamilyDeleter {
         return new SQLTransientException(what, SqlFailure.CHANGED);
     }
 
-    /** The statements of one call of {@link #delete}. */
+    /** The state of one transaction: its connection, its row budget and its row counts. */
     private final class Transaction {
         private final Connection connection;
         private final int budget;
@@ -155,7 +172,8 @@ public final class FamilyDeleter {
                 return new Deleted(counts, batch.parents.size() == keys.size());
             }
             Parent parent = parents.get(0);
-            // A listed row can be meant although the job's earlier chunks have made its condition false.
+            // A row from a key list is deleted even if earlier chunks have made its condition false, so it may not
+            // match now.
             boolean hasMatched = matches(parent);
             deletePartOfFamily(root, parent);
             if (hasMatched && !matches(parent)) {
@@ -169,7 +187,9 @@ public final class FamilyDeleter {
             return (int) Math.max(1, budget / familySizes.getOrDefault(table.name(), 1.0));
         }
 
-        /** In the order of the key, so that the next transaction continues the family that this one has begun. */
+        /**
+         * Reads the first parent rows in key order, so that the next transaction continues with a half-deleted parent.
+         */
         private List<Parent> firstParents(List<Key> keys, int limit) throws SQLException {
             TableKey aliased = key.of("p.");
             Condition rows = aliased.condition(new ChunkRows.Listed(keys));
@@ -188,7 +208,10 @@ public final class FamilyDeleter {
             return Sql.countUpTo(connection, from, new Condition("(" + where + ")", List.of()).and(row), 1) > 0;
         }
 
-        /** Locks rows below the job's table, so that nobody adds children to them or gives them another parent. */
+        /**
+         * Locks rows of a child table, so that no other session adds children to these rows or gives them another
+         * parent.
+         */
         private List<Parent> lockRows(FamilyTable table, Condition rows, long limit) throws SQLException {
             String sql = "SELECT " + references(table, "") + " FROM " + table.target() + " WHERE " + rows.sql()
                     + " LIMIT " + limit + table.lock();
@@ -213,7 +236,10 @@ public final class FamilyDeleter {
             return parents;
         }
 
-        /** The first of these parents whose families fit into the transaction; null if not even one family fits. */
+        /**
+         * Returns a batch of the first parent rows that fit into the transaction with their descendants; null if not
+         * even one parent fits.
+         */
         private @Nullable Batch largestBatch(FamilyTable table, List<Parent> parents) throws SQLException {
             for (int size = parents.size(); size > 0; size /= 2) {
                 Batch batch = new Batch(parents.subList(0, size), budget);
@@ -227,7 +253,10 @@ public final class FamilyDeleter {
             return null;
         }
 
-        /** Stops reading as soon as the batch is too large. */
+        /**
+         * Adds the {@code DELETE} statements for the descendants of some rows to a batch. Stops as soon as the batch
+         * exceeds its row budget.
+         */
         private void addDescendants(FamilyTable table, List<Parent> parents, Batch batch) throws SQLException {
             for (int i = 0; i < table.links().size() && batch.room >= 0; i++) {
                 FamilyTable child = table.links().get(i).child();
@@ -260,7 +289,7 @@ public final class FamilyDeleter {
             throw conflict("no child row of " + table.name() + " could be deleted");
         }
 
-        /** Deletes up to a chunk of these rows and their descendants, and returns whether there were any. */
+        /** Deletes up to a chunk of the selected rows and their descendants. Returns whether any row was found. */
         private boolean deleteSome(FamilyTable table, Condition rows) throws SQLException {
             if (table.links().isEmpty()) {
                 return deleteUpToBudget(table, rows) > 0;
@@ -270,7 +299,8 @@ public final class FamilyDeleter {
                 return false;
             }
             if (parents.stream().anyMatch(FamilyDeleter::isUnreferable)) {
-                // These rows have no children, and no value that would tell them apart.
+                // Rows with NULL in their referenced columns have no children and cannot be told apart, so a LIMIT
+                // selects them.
                 return deleteUpToBudget(table, rows.and(unreferable(table))) > 0;
             }
             Batch batch = largestBatch(table, parents);
@@ -284,7 +314,7 @@ public final class FamilyDeleter {
         }
 
         private int deleteUpToBudget(FamilyTable table, Condition rows) throws SQLException {
-            // PostgreSQL has no DELETE … LIMIT. Each partition numbers its rows by itself, hence tableoid.
+            // PostgreSQL has no DELETE … LIMIT. A ctid is unique only within a partition, so tableoid is compared too.
             String sql = dialect instanceof PostgreSqlDialect
                     ? "WITH freno_rows AS (SELECT tableoid AS part, ctid AS address FROM " + table.target() + " WHERE "
                             + rows.sql() + " LIMIT " + budget + ") DELETE FROM " + table.target()
@@ -305,7 +335,10 @@ public final class FamilyDeleter {
             }
         }
 
-        /** A row that two foreign keys lead to is gone already. A row that still exists must keep its children. */
+        /**
+         * Rolls the transaction back if a row still exists after its {@code DELETE}, so that the row keeps its
+         * children. A low row count alone is no error: a row with two parents may have been deleted earlier.
+         */
         private void requireGone(FamilyTable table, List<Parent> parents) throws SQLException {
             List<Parent> referable =
                     parents.stream().filter(parent -> !isUnreferable(parent)).toList();
@@ -329,7 +362,10 @@ public final class FamilyDeleter {
         }
     }
 
-    /** The condition for the rows that refer to these parents through one link; null if no row can. */
+    /**
+     * Builds the condition for the child rows that refer to these parents through one foreign key; null if no row can
+     * refer to them.
+     */
     private @Nullable Condition childrenOf(FamilyTable table, int link, List<Parent> parents) {
         List<Key> references = parents.stream()
                 .map(parent -> parent.references().get(link))
@@ -341,7 +377,10 @@ public final class FamilyDeleter {
                 : dialect.listed(table.links().get(link).childColumns(), references);
     }
 
-    /** The condition for these rows by the values that their children refer to, so the table needs no primary key. */
+    /**
+     * Builds a condition that selects rows by the unique columns that their children refer to, so the table needs no
+     * primary key.
+     */
     private Condition identify(FamilyTable table, List<Parent> rows) {
         List<Condition> alternatives = new ArrayList<>();
         List<Parent> remaining = new ArrayList<>(rows);
@@ -365,12 +404,12 @@ public final class FamilyDeleter {
         return Condition.anyOf(alternatives);
     }
 
-    /** Whether each key of the row that a child could refer to contains a NULL. */
+    /** Whether no child can refer to a row, because each of the row's referenced keys contains a NULL. */
     private static boolean isUnreferable(Parent row) {
         return row.references().stream().allMatch(Objects::isNull);
     }
 
-    /** The condition for the rows for which {@link #isUnreferable} is true. */
+    /** Builds the condition for the rows that no child can refer to, because each referenced key contains a NULL. */
     private Condition unreferable(FamilyTable table) {
         String sql = table.links().stream()
                 .map(link -> link.parentColumns().stream()
@@ -381,7 +420,7 @@ public final class FamilyDeleter {
         return new Condition(sql, List.of());
     }
 
-    /** The expressions that read {@link Parent#references}. */
+    /** Builds the select list for all columns of a table that foreign keys refer to. */
     private static String references(FamilyTable table, String alias) {
         return table.links().stream()
                 .flatMap(link -> link.parentColumns().stream())

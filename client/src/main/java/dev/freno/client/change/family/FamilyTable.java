@@ -16,20 +16,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A table that {@code --children-first} deletes from, with the tables whose foreign keys refer to it. Foreign keys
- * with {@code SET NULL} or {@code SET DEFAULT} are left out, because their rows stay.
+ * A table that {@code --children-first} deletes from, with the tables whose foreign keys refer to it. Foreign keys with
+ * {@code SET NULL} or {@code SET DEFAULT} are left out, because their rows are not deleted.
  *
  * <p>Immutable.
  *
- * @param table the quoted name
- * @param name the name for messages and counts
- * @param target what follows {@code FROM} in statements about the table
- * @param lock the clause that locks selected rows; empty if the account may not lock them
+ * @param table the quoted table name
+ * @param name the table name for messages and row counts
+ * @param target the table as written after {@code FROM}, such as {@code ONLY orders}
+ * @param lock {@code FOR UPDATE}; empty if the account may not lock rows of the table
  */
 public record FamilyTable(String table, String name, String target, String lock, List<Link> links) {
     private static final String REFUSAL = "--children-first is not possible: ";
 
-    /** Type 11 is {@code BEFORE DELETE … FOR EACH ROW}. Such a trigger keeps its row if it returns NULL or NEW. */
+    /**
+     * Selects a table's kind, the account's privileges, and any policy, rule or trigger that can cancel a delete. A
+     * {@code BEFORE DELETE} row trigger ({@code tgtype} 11) does that by returning NULL or NEW.
+     */
     private static final String POSTGRESQL_FACTS = """
             SELECT relkind, relhassubclass, has_any_column_privilege(c.oid, 'UPDATE') AS can_lock,
               has_table_privilege(c.oid, 'DELETE') AND has_table_privilege(c.oid, 'SELECT') AS can_delete,
@@ -42,32 +45,32 @@ public record FamilyTable(String table, String name, String target, String lock,
             FROM pg_class c WHERE oid = to_regclass(?)""";
 
     /**
-     * A foreign key.
+     * A foreign key from a child table to this table.
      *
-     * @param parentColumns the columns that it refers to
-     * @param childColumns its own columns, with the types of the parent's columns: a {@code BIGINT} key can have values
-     *     that do not fit into the {@code INT} column of a child
+     * @param parentColumns the referenced columns
+     * @param childColumns the referencing columns, with the types of the parent's columns: a {@code BIGINT} key can
+     *     have values that do not fit into the {@code INT} column of a child
      */
     record Link(FamilyTable child, List<Column> parentColumns, List<Column> childColumns) {}
 
     /**
-     * Follows the foreign keys that refer to a table, over all levels.
+     * Builds the tree of a table's child tables by following foreign keys recursively.
      *
-     * @param table the quoted name
-     * @throws IllegalArgumentException if the families cannot be deleted safely in chunks, with the reason
+     * @param table the quoted table name
+     * @throws IllegalArgumentException if the child rows cannot be deleted safely in chunks
      */
     public static FamilyTable read(Connection connection, Dialect dialect, String table) throws SQLException {
         Reader reader = new Reader(connection, dialect);
         return reader.read(reader.catalog.fullName(table));
     }
 
-    /** A quoted name as people write it: without backticks, and without the name of the session's own database. */
+    /** Formats a table name for messages: without backticks, and without the name of the session's current database. */
     static String nameOf(Connection connection, String table) throws SQLException {
         String ownDatabase = "`" + connection.getCatalog() + "`.";
         return (table.startsWith(ownDatabase) ? table.substring(ownDatabase.length()) : table).replace("`", "");
     }
 
-    /** This table and all below it, each once, parents before their children. */
+    /** Returns this table and all its descendant tables, each once, beginning with this table. */
     public List<FamilyTable> tables() {
         Map<String, FamilyTable> tables = new LinkedHashMap<>();
         addTo(tables);
@@ -80,12 +83,18 @@ public record FamilyTable(String table, String name, String target, String lock,
         }
     }
 
-    /** If not, each transaction needs one snapshot, so that PostgreSQL notices what other sessions have changed. */
+    /**
+     * Whether the account can lock rows in all tables. If it cannot, each transaction uses {@code REPEATABLE READ}, in
+     * which PostgreSQL detects concurrent changes.
+     */
     public boolean canLockAll() {
         return tables().stream().noneMatch(member -> member.lock().isEmpty());
     }
 
-    /** Reads each table once, even if several foreign keys lead to it. */
+    /**
+     * Builds the tree of child tables from the catalog, and reads each table once, even if several foreign keys lead to
+     * it.
+     */
     private static final class Reader {
         private final Connection connection;
         private final Dialect dialect;
@@ -142,7 +151,10 @@ public record FamilyTable(String table, String name, String target, String lock,
             }
         }
 
-        /** Unlike PostgreSQL, InnoDB accepts a foreign key to any indexed columns. */
+        /**
+         * Refuses a foreign key to non-unique columns, which InnoDB allows: a child row could then have a second parent
+         * that stays.
+         */
         private void refuseSharedChildren(ForeignKey key, List<Index> parentIndexes) throws SQLException {
             if (!(dialect instanceof PostgreSqlDialect)
                     && parentIndexes.stream().noneMatch(index -> index.makesUnique(key.parentColumns()))) {
@@ -171,7 +183,10 @@ public record FamilyTable(String table, String name, String target, String lock,
             return new Link(child, parentColumns, List.copyOf(childColumns));
         }
 
-        /** A missing right must show before the first child is deleted, not when the parent's turn comes. */
+        /**
+         * Checks the {@code DELETE} privilege with {@code EXPLAIN}, so that a job without it fails before any child row
+         * is deleted.
+         */
         private FamilyTable mySqlTable(String table, List<Link> links) throws SQLException {
             Sql.rows(connection, dialect.explain() + "DELETE FROM " + table + " WHERE FALSE");
             return new FamilyTable(table, nameOf(connection, table), table, " FOR UPDATE", links);

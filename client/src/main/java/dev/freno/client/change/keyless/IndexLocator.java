@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locates the rows of a MySQL or MariaDB table by their values in an index. Any number of rows can share a location,
- * and without an index all rows do.
+ * Locates the rows of a MySQL or MariaDB table that has no unique key by their values in a non-unique index. Any number
+ * of rows can share these values; without an index, the whole table is one location.
  *
  * <p>Immutable.
  */
@@ -33,7 +33,11 @@ final class IndexLocator implements RowLocator {
     /** All columns of the table if the job is a move; empty for a delete. */
     private final List<String> movedColumns;
 
-    /** @param indexes the {@link IndexPass#candidates}; can be empty */
+    /**
+     * Uses the first of the indexes for a new job.
+     *
+     * @param indexes the {@link IndexPass#candidates}; can be empty
+     */
     IndexLocator(
             Dialect dialect, TableKey table, MatchingRows matching, List<Index> indexes, List<String> movedColumns) {
         this.dialect = dialect;
@@ -58,7 +62,8 @@ final class IndexLocator implements RowLocator {
         if (pass == null || last == null) {
             return null;
         }
-        // Leaves room for further rows with the value at which the range ends.
+        // A range includes all rows with its last index value, so a quarter of the chunk is reserved for those
+        // duplicates.
         int rows = Math.max(1, size * 3 / 4);
         Key from = after == null ? null : Key.decoded(after);
         Key next = pass.key().next(connection, from, last, rows);
@@ -80,7 +85,10 @@ final class IndexLocator implements RowLocator {
         return new Selected(alias -> condition(alias, locations), 0);
     }
 
-    /** Locations with {@code NULL} in the same columns form one list. */
+    /**
+     * Builds the condition for the rows with these index values, with one list of values for each combination of NULL
+     * columns.
+     */
     private Condition condition(String alias, List<List<@Nullable String>> locations) {
         List<Column> columns =
                 locationColumns().stream().map(column -> column.of(alias)).toList();
@@ -151,7 +159,10 @@ final class IndexLocator implements RowLocator {
         return chosen.isEmpty() ? withHashes(rows, first.subList(0, 1), size) : withHashes(rows, chosen, 0);
     }
 
-    /** The hashes come from the server, and consist of hexadecimal digits. */
+    /**
+     * Restricts rows to those with certain content hashes. The hashes are hexadecimal strings from the server, so they
+     * are safe as SQL literals.
+     */
     private Selected withHashes(Selected rows, List<String> hashes, int limit) {
         String list = hashes.stream().distinct().collect(Collectors.joining("', '", " IN ('", "')"));
         return new Selected(

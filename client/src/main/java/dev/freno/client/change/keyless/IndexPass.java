@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pass along an index that is not unique. The checkpoint stores the columns together with the last value, so a
- * resumed job goes along the same index, even if statistics or new indexes now favour another one.
+ * A scan of a table along a non-unique index. The checkpoint stores the index's columns, so a resumed job uses the same
+ * index even if statistics or new indexes now favour another one.
  *
  * <p>Immutable.
  *
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record IndexPass(TableKey key, @Nullable Key last) {
     private static final String SEPARATOR = ":";
 
-    /** The indexes that a pass can go along, those with the fewest rows for each value first. */
+    /** Returns the indexes that support range scans, the most selective first. */
     static List<Index> candidates(List<Index> indexes) {
         return indexes.stream()
                 .filter(index -> !index.rangeColumns().isEmpty())
@@ -36,12 +36,14 @@ record IndexPass(TableKey key, @Nullable Key last) {
         return new IndexPass(key, key.last(connection));
     }
 
-    /** For example {@code item,clock:39,1700000000}. */
+    /**
+     * Encodes the index's columns and their highest value for the checkpoint, such as {@code item,clock:39,1700000000}.
+     */
     String encoded() {
         return new Key(key.names()).encoded() + (last == null ? "" : SEPARATOR + last.encoded());
     }
 
-    /** Null if no index begins with the columns of the pass any more. */
+    /** Decodes a scan from the checkpoint. Returns null if the index with the stored columns has been dropped. */
     static @Nullable IndexPass decode(String text, TableKey table, List<Index> indexes) {
         String[] halves = text.split(SEPARATOR, -1);
         List<String> names = Key.decoded(halves[0]).parts();

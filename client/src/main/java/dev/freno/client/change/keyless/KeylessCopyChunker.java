@@ -16,19 +16,23 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Copies the rows of a table without a unique key along an index. The rows stay where they are, so nothing tells a
- * copied row from another row with the same value in the index. Therefore all rows with one value go into one chunk,
- * and so do all rows with a {@code NULL} in the index, which come last. Confined to a thread.
+ * Splits an {@code INSERT … SELECT} from a table without a unique key into ranges of an index. Rows with the same index
+ * value cannot be told apart, so they all go into one chunk. The rows with a {@code NULL} in the index form the last
+ * chunk. Confined to a thread.
  */
 final class KeylessCopyChunker implements Chunker {
-    /** How many rows may share a value of the index. */
+    /** The most rows that may share one index value, because they are all copied in one transaction. */
     private static final int MOST_EQUAL_ROWS = 1_000;
 
     private final Transactions transactions;
     private final TableKey table;
     private final List<Index> indexes;
 
-    /** @param indexes the {@link IndexPass#candidates} */
+    /**
+     * Prepares the copy without querying the database.
+     *
+     * @param indexes the {@link IndexPass#candidates}
+     */
     KeylessCopyChunker(Transactions transactions, TableKey table, List<Index> indexes) {
         this.transactions = transactions;
         this.table = table;
@@ -107,7 +111,8 @@ final class KeylessCopyChunker implements Chunker {
             long size = key.count(connection, nulls);
             return new Chunk(nulls, size, before.after(at, size).finish());
         }
-        // A range ends with all rows that have its last value, so it can be larger than asked for.
+        // A range includes all rows with its last index value and can exceed the chunk size, so it is halved until it
+        // fits.
         for (int offset = rows; ; offset /= 2) {
             Key next = key.next(connection, after, last, offset);
             ChunkRows.Range range = new ChunkRows.Range(after, next == null ? last : next);

@@ -12,21 +12,29 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the rows to delete or move in a table without a unique key, in two phases. The <em>pass</em> goes over the
- * table range by range. The <em>search</em> then lists the locations of the rows that still match, in one snapshot, and
- * the job is finished when as many rows have been deleted at these locations as were listed. Otherwise a row may have
- * moved again, and the search is repeated. If an index finds the matching rows, the job leaves out the pass.
+ * Finds the rows to delete or move in a table without a unique key, in two phases. The <em>pass</em> scans the table
+ * range by range, and is skipped if an index serves the condition. The <em>search</em> then lists the locations of the
+ * rows that still match, because concurrent updates can move rows behind the pass. The job ends when a search finds no
+ * row, or when it has twice deleted as many rows as a search had listed.
  *
  * <p>The list is only in memory: a resumed job searches again. Confined to a thread.
  */
 final class KeylessDeleteChunker implements Chunker {
-    /** Limits the memory. If more rows match, the job deletes these, and searches again. */
+    /**
+     * The most row locations held in memory. If more rows match, the job deletes the listed rows, and searches again.
+     */
     private static final int MOST_LISTED = 50_000;
 
-    /** After so many searches whose rows could not all be deleted, the job ends and reports the rest as kept. */
+    /**
+     * After this many searches whose rows could not all be deleted, the job ends and reports the remaining rows as
+     * kept.
+     */
     private static final int MOST_MISSES = 8;
 
-    /** Begins the {@code end} of a position in the search phase. The end of a pass never contains a space. */
+    /**
+     * The prefix of a checkpoint's {@code end} field during the search phase. During the pass, that field has no
+     * spaces.
+     */
     private static final String SEARCH = "search ";
 
     private final Transactions transactions;
@@ -38,8 +46,8 @@ final class KeylessDeleteChunker implements Chunker {
     private Listing listing = new Listing(-1, List.of(), 0);
 
     /**
-     * Whether this run has already deleted as many rows as one search had found. That count alone proves too little: a
-     * new matching row can have taken the location of a row that an update has moved.
+     * Whether this run has already repeated a search whose rows it had all deleted. One matching row count is weak
+     * evidence: a new matching row can have taken the location of a row that an update has moved.
      */
     private boolean hasSearchedAgain;
 
@@ -53,9 +61,9 @@ final class KeylessDeleteChunker implements Chunker {
     }
 
     /**
-     * The result of a search.
+     * The locations of the matching rows that one search has found.
      *
-     * @param id tells it from the searches of other runs of the same job
+     * @param id a random number that distinguishes this search from those of other runs of the same job
      * @param rows how many rows were found; several can share a location
      */
     private record Listing(long id, List<List<@Nullable String>> locations, int rows) {
@@ -65,10 +73,10 @@ final class KeylessDeleteChunker implements Chunker {
     }
 
     /**
-     * The position during the search phase. It is part of the checkpoint, so a rollback restores it, too.
+     * The job's progress during the search phase. The progress is stored in the checkpoint, so a rollback restores it.
      *
      * @param listing the id of the current search; 0 before the first one
-     * @param done how many of its locations have no matching rows any more
+     * @param done how many of the listed locations have been processed
      * @param deletedBefore how many rows the job had deleted at the time of the search
      * @param misses how many earlier searches have listed rows that were not deleted afterwards
      */
@@ -93,7 +101,9 @@ final class KeylessDeleteChunker implements Chunker {
         return end.isEmpty() ? search(Position.before("", 0), 0) : Position.before(end, estimatedRows);
     }
 
-    /** Rows before the position that have begun to match are found by the search. */
+    /**
+     * Resumes the table scan at the checkpoint. The final search finds earlier rows that have begun to match meanwhile.
+     */
     @Override
     public Position resume(Position earlier) throws SQLException {
         return earlier.end().startsWith(SEARCH) ? search(earlier, 0) : earlier;
@@ -150,7 +160,8 @@ final class KeylessDeleteChunker implements Chunker {
         if (rows.isEmpty()) {
             return after.finish();
         }
-        // A trigger keeps these rows, or other sessions move them faster than the job can follow.
+        // After too many failed attempts, the rows are reported as kept: a trigger cancels their deletion, or updates
+        // keep moving them.
         return misses < MOST_MISSES
                 ? after
                 : after.counting(0, List.of(), rows.size()).finish();

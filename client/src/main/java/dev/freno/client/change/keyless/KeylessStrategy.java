@@ -17,10 +17,10 @@ import java.util.List;
 
 /** The chunker and the writer for a table without a unique key. Confined to a thread. */
 public record KeylessStrategy(Chunker chunker, ChunkWriter writer) {
-    /** Searches replace the pass if the table has at least so many times as many rows as an index finds. */
+    /** The range-by-range scan is skipped if the table has at least this many times as many rows as an index finds. */
     private static final int FEW = 4;
 
-    /** Queries the catalog and the query planner. */
+    /** Chooses how to find and change the rows, using the table's indexes and the query plan of the condition. */
     public static KeylessStrategy of(Transactions transactions, ChangePlan plan) throws SQLException {
         Connection connection = transactions.connection();
         Dialect dialect = transactions.dialect();

@@ -11,8 +11,8 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Deletes or moves at most a chunk of the matching rows among some candidates. Without a unique key, any number of rows
- * can be candidates, so the same candidates come again until none of them matches.
+ * Deletes or moves at most a chunk of matching rows from a table without a unique key. A range can contain any number
+ * of rows, so the job repeats a range until no row in that range matches.
  */
 final class KeylessWriter implements ChunkWriter {
     private final Dialect dialect;
@@ -30,8 +30,8 @@ final class KeylessWriter implements ChunkWriter {
     }
 
     /**
-     * The two statements of a move must see the same rows. And a cascade must not delete a child that was added after
-     * the condition was tested, which PostgreSQL prevents only in {@code REPEATABLE READ}.
+     * Requires {@code REPEATABLE READ} for a move, whose {@code INSERT} and {@code DELETE} must see the same rows. Also
+     * requires it if a cascade could delete a child row that was added after the condition was tested.
      */
     @Override
     public boolean needsOneSnapshot() {
@@ -49,7 +49,7 @@ final class KeylessWriter implements ChunkWriter {
         }
         Request exact = new Request(chosen, Long.MAX_VALUE, request.size(), null);
         Result result = matching.move() == null ? statements.write(connection, exact) : move(connection, exact);
-        // If a trigger keeps all chosen rows, the same rows would be chosen again. The final search reports them.
+        // If a trigger cancels all deletes, repeating the range would never end. The final search reports those rows.
         boolean isComplete = portion.isAll() || result.changed() == 0 || result.changed() < chosen.limit();
         return new Result(result.changed(), result.tables(), System.nanoTime() - began, 0, List.of(), null, isComplete);
     }

@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
 record MatchingRows(String from, String alias, String where) {
     static final ChunkRows.Selected WHOLE_TABLE = new ChunkRows.Selected(alias -> Condition.TRUE, 0);
 
-    /** The condition for the matching rows among some rows. */
+    /** Combines the job's condition with the condition of a range or of a list of locations. */
     Condition among(ChunkRows.Selected rows) {
         return new Condition("(" + where + ")", List.of()).and(rows.condition().apply(alias));
     }
 
-    /** Reads some columns of up to {@code limit} matching rows. Without columns, each row is an empty list. */
+    /**
+     * Reads the given columns of up to {@code limit} matching rows. With no columns, each row is returned as an empty
+     * list.
+     */
     List<List<@Nullable String>> read(Connection connection, List<Column> columns, ChunkRows.Selected rows, int limit)
             throws SQLException {
         Condition condition = among(rows);

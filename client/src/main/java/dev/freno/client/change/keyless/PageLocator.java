@@ -24,13 +24,21 @@ final class PageLocator implements RowLocator {
     private static final Column PARTITION = systemColumn("tableoid", "oid");
     private static final Column ADDRESS = systemColumn("ctid", "tid");
 
-    /** Begins a position, which is shown to people as an encoded key: {@code page 20}. */
+    /**
+     * The prefix of a page number in the checkpoint. The prefix is URL-encoded like a key, and is shown as {@code page
+     * 20}.
+     */
     private static final String PAGE = "page+";
 
-    /** Older versions read the whole table for a range of {@code ctid}. */
+    /**
+     * The first PostgreSQL version with TID range scans. Older versions read the whole table for a range of {@code
+     * ctid}.
+     */
     private static final int SCANS_RANGES = 14;
 
-    /** For a partition that was never analyzed, 100 rows for each page are assumed. */
+    /**
+     * Selects each partition's size in pages and its rows per page, assuming 100 if the partition was never analyzed.
+     */
     private static final String PARTITIONS = """
             WITH RECURSIVE part (id) AS (
               SELECT to_regclass(?)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
@@ -45,7 +53,11 @@ final class PageLocator implements RowLocator {
 
     private record Partition(long pages, long rowsPerPage) {}
 
-    /** @throws IllegalArgumentException if the table or one of its partitions is not stored on this server */
+    /**
+     * Reads the sizes of the table's partitions.
+     *
+     * @throws IllegalArgumentException if the table or a partition is no ordinary table, such as a foreign table
+     */
     PageLocator(Connection connection, Dialect dialect, String table, MatchingRows matching) throws SQLException {
         this.dialect = dialect;
         this.matching = matching;
@@ -98,7 +110,10 @@ final class PageLocator implements RowLocator {
         return List.of(PARTITION, ADDRESS);
     }
 
-    /** The first comparison lets the server fetch the rows directly. {@code IS TRUE} keeps the second one a filter. */
+    /**
+     * Selects rows by {@code ctid}, which allows a TID scan, and then by {@code (tableoid, ctid)} to exclude other
+     * partitions. {@code IS TRUE} keeps the planner from turning that second comparison into a join.
+     */
     @Override
     public Selected at(List<List<@Nullable String>> locations) {
         List<Key> pairs = locations.stream()

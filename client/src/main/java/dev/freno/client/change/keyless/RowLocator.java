@@ -8,12 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a table without a unique key into ranges, and finds rows again by their <em>location</em>. A location only
- * narrows down the search: by the next transaction, a row may have left it, and another row may have taken it.
+ * Divides a table without a unique key into ranges, and finds rows again by their <em>location</em>: the {@code ctid}
+ * on PostgreSQL, or the values in an index on MySQL. By the next transaction, another row may be at a location, so each
+ * statement must test the job's condition again.
  */
 interface RowLocator {
     /**
-     * One step of the pass over the table.
+     * One range of the scan over the table.
      *
      * @param last the position after this range, as an encoded key
      * @param size about how many rows are in the range
@@ -22,30 +23,31 @@ interface RowLocator {
     record Range(Selected rows, String last, long size, boolean isLast) {}
 
     /**
-     * Matching rows that fit into one transaction.
+     * A selection of matching rows that is small enough for one transaction.
      *
      * @param rows null if no row matches
-     * @param isAll whether these are all matching rows. If the rows have a limit, only their count tells
+     * @param isAll whether the selection is known to contain all matching candidates. With a {@code LIMIT}, only the
+     *     number of deleted rows shows that
      */
     record Portion(@Nullable Selected rows, boolean isAll) {}
 
-    /** Where the pass over the table ends, as a text without spaces for the checkpoint; empty if it can be left out. */
+    /** Returns the end of the table scan for the checkpoint, as a text without spaces; empty if the scan is skipped. */
     String end(Connection connection) throws SQLException;
 
     /**
-     * The next range, with about {@code size} rows.
+     * Returns the next range of the table scan, with about {@code size} rows.
      *
      * @param after the end of the previous range; null at the beginning
-     * @return null if the pass cannot continue, because its index was dropped
+     * @return null if the scan cannot continue, because its index was dropped
      */
     @Nullable Range range(Connection connection, @Nullable String after, String end, int size) throws SQLException;
 
-    /** The columns that make up a location. */
+    /** Returns the columns that locate a row: {@code tableoid} and {@code ctid}, or the columns of an index. */
     List<Column> locationColumns();
 
-    /** The rows at these locations, of which there is at least one. */
+    /** Builds the condition for the rows at these locations. The list must not be empty. */
     Selected at(List<List<@Nullable String>> locations);
 
-    /** Narrows some rows down until at most {@code size} of them match. */
+    /** Narrows a selection of rows down until at most {@code size} of them match the job's condition. */
     Portion portion(Connection connection, Selected rows, int size) throws SQLException;
 }

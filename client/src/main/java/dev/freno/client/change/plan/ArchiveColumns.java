@@ -15,15 +15,19 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Matches the columns of a table with those of its archive by name, and refuses an archive that would lose values. */
+/**
+ * Matches a table's columns with the archive table's columns by name, and refuses an archive that would lose values.
+ */
 final class ArchiveColumns {
     private static final Set<Integer> WHOLE_NUMBERS =
             Set.of(Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT);
 
-    /** More decimal places than any type with a fixed scale has. */
+    /** The scale assumed for a {@code NUMERIC} without a precision; higher than any declared scale. */
     private static final int ANY_SCALE = 10_000;
 
-    /** Finds a stored column that only an inheriting table has. A query on the parent table cannot read it. */
+    /**
+     * Finds a stored column that exists only in an inheriting table, and that a copy from the parent table would lose.
+     */
     private static final String COLUMN_OF_INHERITING_TABLE = """
             WITH RECURSIVE child (id) AS (
               SELECT inhrelid FROM pg_inherits WHERE inhparent = to_regclass(?)
@@ -34,7 +38,9 @@ final class ArchiveColumns {
 
     private ArchiveColumns() {}
 
-    /** The {@code INSERT … SELECT} that copies all columns, without a condition. */
+    /**
+     * Builds the {@code INSERT … SELECT} that copies all columns to the archive table, without a {@code WHERE} clause.
+     */
     static String copyStatement(Connection connection, Dialect dialect, String table, String archive)
             throws SQLException {
         List<String> writable = dialect.columns(connection, archive);
@@ -48,7 +54,7 @@ final class ArchiveColumns {
             throw new IllegalArgumentException("a move from " + table + " also deletes rows of the tables that inherit"
                     + " from it, and would lose " + lostColumn + ". Move each of these tables in a job of its own");
         }
-        // SELECT * fails for an account that may read only some columns, which are all that the catalog shows it.
+        // SELECT * omits invisible columns, so the columns from the catalog are added to the list.
         Map<String, ColumnType> types = Sql.resultColumns(connection, table);
         Map<String, ColumnType> archiveTypes = archiveTypes(connection, dialect, archive);
         List<String> stored = dialect.columns(connection, table);
@@ -77,7 +83,7 @@ final class ArchiveColumns {
                 + " SELECT " + names + " FROM " + table;
     }
 
-    /** Empty if the account may insert into the archive, but not read it. */
+    /** Returns the archive table's column types; empty if the account has no {@code SELECT} privilege on that table. */
     private static Map<String, ColumnType> archiveTypes(Connection connection, Dialect dialect, String archive)
             throws SQLException {
         String name = dialect.quoted(connection, archive);
@@ -96,7 +102,10 @@ final class ArchiveColumns {
                 .orElse(null);
     }
 
-    /** Servers report a text that is too long, but round numbers and times without a word. */
+    /**
+     * Refuses an archive column with fewer decimal places: servers reject a text that is too long, but silently round
+     * numbers and times.
+     */
     private static void checkPrecision(
             String archive, String column, @Nullable ColumnType source, @Nullable ColumnType target) {
         if (source != null
@@ -113,7 +122,7 @@ final class ArchiveColumns {
         return decimalPlaces(source) != Integer.MAX_VALUE && decimalPlaces(target) != Integer.MAX_VALUE;
     }
 
-    /** How many digits after the point, or after the seconds, a type keeps; the largest int for other types. */
+    /** Returns how many fractional digits a numeric or time type stores; {@code Integer.MAX_VALUE} for other types. */
     private static int decimalPlaces(ColumnType type) {
         return switch (type.sqlType()) {
             case Types.DATE -> -1;

@@ -19,14 +19,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Task} as the database understands it: the statements for each chunk, and what they read and change.
+ * The execution plan of a {@link Task}: the statements to run for each chunk, and what they read and change.
  *
  * <p>Immutable.
  *
- * @param key that of the table whose rows are split into chunks
- * @param statements what is executed for each chunk, with the user's condition
- * @param tables for each statement, the table that it writes to
- * @param matching the rows that are changed; null if the statements have no single condition, as with a join
+ * @param key the key of the table whose rows are split into chunks
+ * @param statements the statements that are executed for each chunk, including the user's condition
+ * @param tables for each statement, the table that the statement writes to
+ * @param matching describes the rows to change; null if the statements have no single condition, as in an {@code
+ *     UPDATE} with a join
  */
 public record ChangePlan(
         TableKey key,
@@ -37,15 +38,15 @@ public record ChangePlan(
     /**
      * A {@code DELETE}, {@code UPDATE} or move of the rows that match one condition.
      *
-     * @param from the table as the condition names it, such as {@code orders o}
-     * @param alias in front of its columns, such as {@code o.}; empty if there is none
-     * @param where the condition
-     * @param chosen the {@link #statements} without the condition, for rows that are locked and have been tested
+     * @param from the table with its alias, such as {@code orders o}
+     * @param alias the prefix of the table's columns, such as {@code o.}; empty if the table has no alias
+     * @param where the user's condition
+     * @param chosen the {@link #statements} without the condition, for rows that are already locked and known to match
      * @param assigned the columns that an {@code UPDATE} assigns, in lower case; empty for a {@code DELETE}
-     * @param isIdempotent whether a row is the same afterwards if the statements run twice
-     * @param hasChildren whether a {@code DELETE} is on a table that foreign keys refer to
+     * @param isIdempotent whether running the statements twice has the same result as running them once
+     * @param hasChildren whether the job deletes from a table that foreign keys refer to
      * @param move null unless the rows are copied before they are deleted
-     * @param family the tables below the job's table, if the job deletes child rows itself; otherwise null
+     * @param family the tree of child tables if the job runs with {@code --children-first}; otherwise null
      */
     public record Matching(
             String from,
@@ -59,14 +60,14 @@ public record ChangePlan(
             @Nullable Move move,
             @Nullable FamilyTable family) {
 
-        /** Whether the rows are deleted. */
+        /** Whether the job deletes or moves the matching rows, as opposed to updating them. */
         public boolean isGone() {
             return assigned.isEmpty();
         }
     }
 
     /**
-     * Plans a task from the catalog and the query planner. Changes no row.
+     * Builds the plan for a task, using the database's catalog and {@code EXPLAIN}. Changes no row.
      *
      * @throws IllegalArgumentException if the task cannot be done in chunks
      */
@@ -179,7 +180,8 @@ public record ChangePlan(
     }
 
     /**
-     * The same job with {@code --children-first}. A job that deletes no rows with children stays as it is.
+     * Returns the plan for this job with {@code --children-first}; this plan itself if the job deletes no rows that can
+     * have children.
      *
      * @throws IllegalArgumentException if the child rows cannot be deleted safely in chunks
      */
@@ -214,7 +216,10 @@ public record ChangePlan(
                         family));
     }
 
-    /** The tables that the subqueries of an {@code UPDATE} read, and in which they could see the job's changes. */
+    /**
+     * Returns the tables that subqueries in an {@code UPDATE}'s {@code SET} clause read, except for reads that earlier
+     * chunks cannot affect.
+     */
     private static List<String> tablesOfNewValues(Connection connection, Dialect dialect, Template update, TableKey key)
             throws SQLException {
         Joins joins = Joins.of(connection, dialect, update, key);
@@ -237,7 +242,7 @@ public record ChangePlan(
         return columns;
     }
 
-    /** As in {@code SET n = n + 1}, whose second run has another result. */
+    /** Whether repeating an {@code UPDATE} can give other values, as with {@code SET n = n + 1} or {@code random()}. */
     private static boolean readsWhatItAssigns(Template update, Set<String> assigned) {
         long mentions = IntStream.range(0, update.tokens.size())
                 .mapToObj(update::name)
@@ -251,7 +256,7 @@ public record ChangePlan(
         new MoveCheck(connection, dialect, new Dependencies(connection, dialect)).checkOwnTable(table);
     }
 
-    /** Why the keys of all matching rows must be listed before the first row is changed; empty if they need not. */
+    /** Explains why the job must list the keys of all matching rows before its first change; empty if it need not. */
     public String reason() {
         return matching == null ? "" : matching.analysis().keyListReason();
     }
@@ -263,12 +268,12 @@ public record ChangePlan(
                 : matching.isIdempotent();
     }
 
-    /** Whether starting again at the first row repeats no work, because the rows that are done are gone. */
+    /** Whether the job can safely restart from the first row, because it has deleted the rows that it has processed. */
     public boolean canStartOver() {
         return isIdempotent() && isDelete();
     }
 
-    /** Whether the job deletes what it handles, so that no row can be handled twice. */
+    /** Whether the job's last statement deletes the processed rows, so that no row can be processed twice. */
     public boolean isDelete() {
         Template last = statements.get(statements.size() - 1);
         return last.is(0, "DELETE")
@@ -292,7 +297,7 @@ public record ChangePlan(
                 && tables.get(statement).equals(key.table());
     }
 
-    /** The count for a statement that has changed so many rows. */
+    /** Labels the number of rows that a statement has changed with that statement's table and action. */
     public TableCount count(int statement, long rows) {
         Template sql = statements.get(statement);
         int verb = sql.find(0, "INSERT", "REPLACE", "UPDATE", "DELETE", "MERGE");
@@ -305,7 +310,7 @@ public record ChangePlan(
         return new TableCount(tables.get(statement).replace("`", ""), action, rows);
     }
 
-    /** The counts of a job that has changed nothing yet. */
+    /** Returns a row count of zero for each table that the job changes. */
     public List<TableCount> zeroCounts() {
         return TableCount.sum(
                 List.of(),
@@ -315,7 +320,9 @@ public record ChangePlan(
                         .toList());
     }
 
-    /** Those of the table's columns whose values show whether the job has handled a row. */
+    /**
+     * Selects the columns whose values show whether the job has processed a row, such as an update's assigned columns.
+     */
     public List<String> tellingColumns(List<String> columns) {
         if (matching == null && statements.stream().anyMatch(ChangePlan::selectsAllColumns)) {
             return columns;
@@ -334,7 +341,7 @@ public record ChangePlan(
                 .anyMatch(i -> statement.is(i, "*") && (statement.is(i - 1, "SELECT") || statement.is(i - 1, ".")));
     }
 
-    /** A query for the key of each row for which a condition is true. */
+    /** Builds a {@code SELECT} for the keys of the rows that match a condition. */
     public String selectKeys(String condition) {
         if (matching == null) {
             throw new IllegalStateException("only the statements say which rows they change");

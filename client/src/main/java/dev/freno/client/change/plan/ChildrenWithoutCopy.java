@@ -1,6 +1,6 @@
 package dev.freno.client.change.plan;
 
-/** Refuses a move because {@code ON DELETE CASCADE} would delete rows that exist now, and that it does not copy. */
+/** Thrown if {@code ON DELETE CASCADE} would delete existing child rows that a move does not copy. */
 public final class ChildrenWithoutCopy extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ public final class ChildrenWithoutCopy extends IllegalArgumentException {
         this.table = table;
     }
 
-    /** The table of the children. */
+    /** Returns the child table whose rows would be lost. */
     public String table() {
         return table;
     }

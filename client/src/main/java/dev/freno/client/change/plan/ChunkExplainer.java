@@ -20,7 +20,8 @@ import org.xml.sax.InputSource;
  */
 final class ChunkExplainer {
     /**
-     * Finds scans in PostgreSQL's plan that are neither below a false condition nor part of a subquery for one value.
+     * An XPath for PostgreSQL's XML plan that finds table scans, ignoring those below a {@code One-Time Filter: false}
+     * and those in an {@code InitPlan} or {@code SubPlan}.
      */
     private static final String READING = """
             boolean(//Plan[contains(Node-Type, 'Scan') and Node-Type != 'Subquery Scan']
@@ -42,7 +43,11 @@ final class ChunkExplainer {
         this.key = key;
     }
 
-    /** Whether the plan reads rows if only the {@code {chunk}} with this index has any; -1 for none of them. */
+    /**
+     * Whether the query plan still reads rows when each {@code {chunk}} is replaced by {@code FALSE}.
+     *
+     * @param chunk the index of one {@code {chunk}} that is replaced by {@code TRUE} instead; -1 for none
+     */
     boolean readsRows(Template part, int chunk) throws SQLException {
         AtomicInteger next = new AtomicInteger();
         // The key's columns are named so that the database reports an ambiguous or unknown one.
@@ -64,7 +69,8 @@ final class ChunkExplainer {
                 throw new IllegalStateException("no plan: " + plan, e);
             }
         }
-        // MariaDB folds a false condition with a subquery only in a SELECT.
+        // MariaDB reports "Impossible WHERE" for a condition with a subquery only in a SELECT, so a SELECT is
+        // explained.
         Template full = part.of(sql);
         int where = full.find(0, "WHERE");
         boolean isChange = (full.is(0, "DELETE") || full.is(0, "UPDATE")) && where < full.tokens.size();

@@ -3,18 +3,18 @@ package dev.freno.client.change.plan;
 import java.util.List;
 
 /**
- * How a job's condition is related to what the job changes.
+ * Describes whether a job's own changes can alter which rows match its {@code WHERE} condition.
  *
  * <p>Immutable.
  *
- * @param keyListReason why the job itself can change which rows match, for people; empty if it cannot
- * @param stablePart the conjuncts of the condition whose value the job cannot change. A listed row for which they are
- *     false was changed by somebody else, and stays
+ * @param keyListReason a message that explains how the job can change which rows match; empty if the job cannot
+ * @param stablePart the {@code AND} terms of the condition whose value the job cannot change. If these terms are false
+ *     for a row of the key list, another session has changed the row, and the job skips it
  * @param readsOtherRows whether the condition has a subquery, or calls a function that reads tables
  * @param readsOwnTable whether a subquery reads the job's table, which MySQL refuses in a {@code DELETE}
- * @param usesChance whether the condition can be true and then false for the same rows, as with {@code random()}
- * @param watchedTables what the other conjuncts read, beginning with the job's table; empty if that is not known
- * @param hasSideEffects whether the job can change watched rows other than those of its chunk
+ * @param usesChance whether the condition is nondeterministic, as with {@code random()}
+ * @param watchedTables the tables that the other terms read, beginning with the job's table; empty if they are unknown
+ * @param hasSideEffects whether a chunk can change rows of the watched tables other than the chunk's own rows
  */
 public record ConditionAnalysis(
         String keyListReason,
@@ -28,7 +28,7 @@ public record ConditionAnalysis(
     /** The columns of a table or view on which the condition depends. */
     public record WatchedTable(String name, List<String> columns) {}
 
-    /** Whether a row that matches goes on matching until somebody else writes. */
+    /** Whether a matching row keeps matching the condition unless another session writes. */
     public boolean isStable() {
         return keyListReason.isEmpty() && !usesChance;
     }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Splits a condition at {@code AND} into the parts that must all be true. */
+/** Splits a {@code WHERE} condition into its conjuncts: the terms that top-level {@code AND}s join. */
 final class Conjuncts {
     private Conjuncts() {}
 
@@ -13,7 +13,7 @@ final class Conjuncts {
         return of(condition, 0, condition.tokens.size());
     }
 
-    /** Splits the tokens from {@code from} up to {@code to}, which is not included. */
+    /** Splits the condition between the token positions {@code from} (inclusive) and {@code to} (exclusive). */
     static List<String> of(Template sql, int from, int to) {
         if (from >= to) {
             return List.of();

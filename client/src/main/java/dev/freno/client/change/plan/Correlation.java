@@ -31,19 +31,23 @@ final class Correlation {
     private static final Set<String> AFTER_ON =
             Set.of("JOIN", "STRAIGHT_JOIN", "INNER", "LEFT", "CROSS", "NATURAL", "WHERE", "GROUP", "ORDER", "LIMIT");
 
-    /** With these, the result for one row depends on others, or a clause belongs to another query. */
+    /** Keywords of set operations and outer joins. A subquery that contains one is not analysed. */
     private static final Set<String> NOT_UNDERSTOOD = Set.of("UNION", "EXCEPT", "INTERSECT", "RIGHT", "FULL");
 
     private static final Set<String> ACROSS_ROWS = Set.of("GROUP", "HAVING", "OVER", "LIMIT", "OFFSET", "FETCH");
 
     private final Template condition;
 
-    /** How the condition can name the tested row: its table or alias, and uses of the table that are the same row. */
+    /** The table names and aliases that refer to the row for which the condition is evaluated. */
     private final Set<String> rowNames = new HashSet<>();
 
     private final String outerName;
 
-    /** @param outerName the alias of the job's table, or its name if it has none */
+    /**
+     * Prepares the analysis of one condition.
+     *
+     * @param outerName the alias of the job's table, or the table's name if it has no alias
+     */
     Correlation(Template condition, String outerName) {
         this.condition = condition;
         this.outerName = SqlWords.name(outerName);
@@ -52,7 +56,10 @@ final class Correlation {
         }
     }
 
-    /** Whether a use of the job's own table reads only the tested row, as in a join that was turned into a subquery. */
+    /**
+     * Whether a subquery on the job's own table reads only the outer query's current row, by joining on the table's
+     * key.
+     */
     boolean isSameRow(Use use, List<String> key) {
         boolean isSame = isJoinedTo(use, key, key) || isSelectedFor(use, key, key);
         if (isSame
@@ -77,7 +84,10 @@ final class Correlation {
                                 && isSelectedFor(use, key.columns(), key.parentColumns())));
     }
 
-    /** Whether {@code WHERE} or {@code ON} demands that these columns of a table equal those of the tested row. */
+    /**
+     * Whether a subquery's {@code WHERE} or {@code ON} clause equates {@code columns} with the outer row's {@code
+     * rowColumns}.
+     */
     boolean isJoinedTo(Use use, List<String> columns, List<String> rowColumns) {
         if (has(use, NOT_UNDERSTOOD)) {
             return false;
@@ -127,7 +137,7 @@ final class Correlation {
         return List.of(SqlWords.name(column), alias(use) + "." + SqlWords.name(column));
     }
 
-    /** The word behind a table is its alias, unless it begins the next clause. */
+    /** Returns a table's alias, or the table's name if the next word is a keyword instead of an alias. */
     private static String alias(Use use) {
         String next = use.next().toUpperCase(Locale.ROOT);
         boolean isKeyword = AFTER_ON.contains(next)
@@ -150,13 +160,16 @@ final class Correlation {
         return find(use, condition.tokens.get(use.query()).group(), keywords) < end(use);
     }
 
-    /** The next of these keywords in the subquery of a table, or the end of that subquery. */
+    /**
+     * Returns the position of the next of these keywords in the subquery that reads a table, or else the subquery's
+     * end.
+     */
     private int find(Use use, int from, Set<String> keywords) {
         return Math.min(
                 end(use), condition.find(from, condition.tokens.get(use.query()).group(), keywords));
     }
 
-    /** The parenthesis that closes the subquery of a table. */
+    /** Returns the position of the parenthesis that closes the subquery which reads a table. */
     private int end(Use use) {
         int group = condition.tokens.get(use.query()).group();
         int end = use.query();

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares what a job reads with what it changes. If the two overlap, each chunk would see the results of the chunks
- * before it, whereas the plain statement sees the tables as they were at its start.
+ * Analyses whether a job's condition reads data that the job changes. Each chunk would then see the results of earlier
+ * chunks, whereas the plain statement sees the tables as they were at its start.
  *
  * <p>Confined to a thread.
  */
@@ -32,7 +32,10 @@ public final class Dependencies {
     private static final String MYSQL_FUNCTION = "SELECT routine_name FROM information_schema.routines"
             + " WHERE routine_type = 'FUNCTION' AND FIND_IN_SET(LOWER(routine_name), ?)";
 
-    /** If a function hides what it reads, all tables of the schema are watched, unless there are more than this. */
+    /**
+     * If a function's body is hidden, the job checksums all tables of the schema, provided that there are at most this
+     * many.
+     */
     private static final int MOST_WATCHED_TABLES = 100;
 
     private final Connection connection;
@@ -54,8 +57,8 @@ public final class Dependencies {
     /**
      * Analyses the condition of a {@code DELETE} or {@code UPDATE}.
      *
-     * @param alias that of the job's table, such as {@code o.}; can be empty
-     * @param effects all that the job changes besides the rows that match
+     * @param alias the column prefix of the job's table, such as {@code o.}; can be empty
+     * @param effects the changes that the job makes besides changing the matching rows, such as cascades
      */
     ConditionAnalysis analyse(TableKey key, String alias, Template condition, List<Effect> effects)
             throws SQLException {
@@ -105,7 +108,10 @@ public final class Dependencies {
                 hasSideEffects);
     }
 
-    /** Why the job can change what a conjunct reads in subqueries; empty if it cannot. */
+    /**
+     * Explains how the job can change the data that the subqueries of one {@code AND} term read; empty if the job
+     * cannot.
+     */
     private String overlap(
             TableKey key, String family, Correlation correlation, TableReads reads, List<Effect> effects) {
         if (!reads.hiddenFunction().isEmpty()) {
@@ -132,10 +138,13 @@ public final class Dependencies {
         return "";
     }
 
-    /** Why changing one row can make another row of the table begin or stop to match; empty if it cannot. */
+    /**
+     * Explains how a cascade or trigger of one row can change whether another row of the table matches; empty if none
+     * can.
+     */
     private String ownRowOverlap(String table, String family, String conjunct, List<Effect> effects) {
         for (Effect effect : effects) {
-            // A trigger of MySQL cannot change the table of the statement that fires it.
+            // On MySQL, a trigger cannot change the table of the statement that fires the trigger.
             boolean isOnTable = effect.family() == null ? isPostgres : family.equals(effect.family());
             Set<String> columns = effect.columns();
             if (isOnTable
@@ -206,8 +215,8 @@ public final class Dependencies {
     }
 
     /**
-     * The first of these functions that is stored in a MySQL database, or whose row in PostgreSQL's {@code pg_proc}
-     * meets a condition; empty if there is none.
+     * Returns the first of these names that is a stored function; empty if none is. On PostgreSQL, the function's row
+     * in {@code pg_proc} must also meet {@code condition}.
      */
     public String function(Stream<String> names, String condition) throws SQLException {
         String question = "SELECT proname FROM pg_proc WHERE lower(proname) = ANY (string_to_array(?, ',')) AND (";
@@ -217,13 +226,13 @@ public final class Dependencies {
                 names.map(name -> name.toLowerCase(Locale.ROOT)).distinct().collect(Collectors.joining(",")));
     }
 
-    /** The same text for all spellings of a table's name. */
+    /** Normalises a table name, so that {@code orders} and {@code shop.orders} compare as equal. */
     public String fullName(String table) throws SQLException {
         String name = dialect.quoted(connection, table);
         return isPostgres || name.contains("`.`") ? name : "`" + connection.getCatalog() + "`." + name;
     }
 
-    /** A table's name in a message. */
+    /** Formats a table name for a message: without backticks, and without the name of the current MySQL database. */
     String shown(String table) {
         String name = table.replace("`", "");
         try {

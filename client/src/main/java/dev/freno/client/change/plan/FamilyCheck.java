@@ -17,11 +17,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses {@code --children-first} if deleting a part of a family can make its parent stop matching. With "tenants that
- * have more than 500 events", a tenant would lose all but 500 events, and then stay.
+ * Refuses {@code --children-first} if deleting child rows before their parent could change the result. For example,
+ * with the condition "tenants that have more than 500 events", a tenant would lose all but 500 events, and then stop
+ * matching.
  */
 final class FamilyCheck {
-    /** With these, a subquery can return a new row when a row of one of its tables is deleted. */
+    /** Keywords with which deleting a row can add a row to a subquery's result, as in a {@code LEFT JOIN}. */
     private static final Set<String> CAN_ADD_ROWS = Set.of(
             "LEFT", "RIGHT", "FULL", "GROUP", "HAVING", "OVER", "LIMIT", "OFFSET", "FETCH", "EXCEPT", "TABLE", "WITH");
 
@@ -32,10 +33,14 @@ final class FamilyCheck {
     private final TableKey key;
     private final Template condition;
 
-    /** The names of the table's columns in the condition, in lower case, except those of the key. */
+    /** The non-key columns of the job's table that the condition names, in lower case. */
     private final Set<String> testedColumns;
 
-    /** @param columns all columns of the job's table */
+    /**
+     * Prepares the check of one condition.
+     *
+     * @param columns all columns of the job's table
+     */
     FamilyCheck(Catalog catalog, TableKey key, List<String> columns, Template condition) {
         this.catalog = catalog;
         this.key = key;
@@ -45,7 +50,9 @@ final class FamilyCheck {
         testedColumns.removeAll(SqlWords.names(key.names()));
     }
 
-    /** The rows that a job deletes, if it does nothing else and can find each of them again. */
+    /**
+     * Returns the plan's matching rows, and refuses any job but a single {@code DELETE} from a table with a unique key.
+     */
     static ChangePlan.Matching requirePlainDelete(ChangePlan plan) {
         ChangePlan.Matching rows = plan.matching();
         if (rows == null || rows.move() != null) {
@@ -63,7 +70,11 @@ final class FamilyCheck {
         return rows;
     }
 
-    /** @throws IllegalArgumentException with the reason, and what works instead */
+    /**
+     * Checks the condition and the delete triggers against the tree of child tables.
+     *
+     * @throws IllegalArgumentException if the job is unsafe; the message suggests an alternative
+     */
     void check(FamilyTable root) throws SQLException {
         List<FamilyTable> descendants = root.tables().subList(1, root.tables().size());
         for (String text : Conjuncts.of(condition)) {
@@ -124,7 +135,7 @@ final class FamilyCheck {
         return "";
     }
 
-    /** Returns null if the account may not read one of the bodies. */
+    /** Concatenates the bodies of a trigger and of all routines that it calls; null if the account may not read one. */
     private @Nullable String sourceWithCalledRoutines(Catalog.Routine trigger) throws SQLException {
         List<Catalog.Routine> routines = new ArrayList<>(List.of(trigger));
         StringBuilder sources = new StringBuilder();
@@ -143,7 +154,10 @@ final class FamilyCheck {
         return sources.toString();
     }
 
-    /** Whether the whole conjunct is {@code NOT EXISTS (SELECT …)} or {@code a NOT IN (SELECT b …)}. */
+    /**
+     * Whether a term of the condition is {@code NOT EXISTS (SELECT …)} or {@code a NOT IN (SELECT b …)}, which deleting
+     * rows cannot make false.
+     */
     private static boolean demandsAbsence(Template conjunct) {
         int size = conjunct.tokens.size();
         List<Integer> selects = IntStream.range(0, size)
@@ -169,7 +183,10 @@ final class FamilyCheck {
         return conjunct.is(open - 1, "IN") && left.matches("[^\\s(),]+|\\([^()]+\\)") && !selected.contains("(");
     }
 
-    /** A trigger that keeps a counter in the parent, or a foreign key that clears a column of it. */
+    /**
+     * Refuses the job if deleting a child row changes what the condition reads, as a trigger does that keeps a counter
+     * in the parent.
+     */
     private void checkSideEffects(FamilyTable child, TableReads reads) throws SQLException {
         String ownFamily = catalog.family(key.table());
         Set<String> triggerWords = new HashSet<>();

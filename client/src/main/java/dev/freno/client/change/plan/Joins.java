@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the chunks of a {@code DELETE} or {@code UPDATE} with a join are independent of each other. The
- * <em>driver</em> is the source whose key the chunks are ranges of.
+ * <em>driver</em> is the joined table whose key ranges define the chunks.
  */
 final class Joins {
     private static final int LONGEST_QUERY_SECONDS = 600;
@@ -45,7 +45,8 @@ final class Joins {
     }
 
     /**
-     * Returns null unless the statement is a {@code DELETE} or {@code UPDATE} with one chunk, of one of its sources.
+     * Returns null unless the statement is a {@code DELETE} or {@code UPDATE} with exactly one {@code {chunk}}, for one
+     * of its joined tables.
      */
     static @Nullable Joins of(Connection connection, Dialect dialect, Template statement, TableKey key) {
         List<Integer> chunks = statement.chunks();
@@ -69,9 +70,9 @@ final class Joins {
     }
 
     /**
-     * Whether each row that the statement changes is joined to one row of the driver only, so that it is in one chunk.
-     * The join proves that for children, as in {@code items.order_id = orders.id}. For a {@code DELETE} with other
-     * inner joins, the rows themselves are examined.
+     * Whether each changed row joins to only one row of the chunked table, and so belongs to one chunk. A join on a
+     * unique key proves that, as in {@code items.order_id = orders.id}. For a {@code DELETE} with other inner joins, a
+     * query checks the data.
      */
     boolean hasEachTargetInOneChunk() throws SQLException {
         List<Source> targets = query.targets();
@@ -125,7 +126,10 @@ final class Joins {
                         && query.isColumn(equality.right(), parent, column));
     }
 
-    /** Only MySQL and MariaDB delete from several tables. */
+    /**
+     * Queries whether a row to delete joins to several rows of the chunked table. Only MySQL and MariaDB have
+     * multi-table deletes.
+     */
     private boolean hasRowOfSeveralChunks(String table, List<Source> uses) throws SQLException {
         List<String> columns = UniqueKey.columns(connection, dialect, table);
         if (columns.isEmpty()) {
@@ -155,8 +159,8 @@ final class Joins {
     }
 
     /**
-     * Whether a statement reads the table that it changes, at this position, without seeing the changes of earlier
-     * chunks: it reads only the row that it changes, or only columns that its {@code UPDATE} leaves alone.
+     * Whether a second reference to the changed table is unaffected by earlier chunks, because the statement reads
+     * through it only the row being changed, or only columns that the {@code UPDATE} does not assign.
      */
     boolean isUnaffectedByEarlierChunks(Template.Use use) throws SQLException {
         return query.targets().equals(List.of(driver))
@@ -168,8 +172,8 @@ final class Joins {
     }
 
     /**
-     * As in {@code UPDATE t SET … FROM (SELECT u.id, … FROM t u JOIN …) c WHERE t.id = c.id}, or in
-     * {@code WHERE id IN (SELECT id FROM t WHERE …)}.
+     * Whether a subquery on the changed table reads only the row being changed, as in {@code UPDATE t SET … FROM
+     * (SELECT u.id, … FROM t u JOIN …) c WHERE t.id = c.id} or {@code WHERE id IN (SELECT id FROM t WHERE …)}.
      */
     private boolean readsOnlyTheChangedRow(Template.Use use) {
         if (!key.isUnique()) {
@@ -219,7 +223,7 @@ final class Joins {
                         .noneMatch(i -> WholeTableClauses.needsWholeTable(sql, i) && sql.query(i) == inner.verb);
     }
 
-    /** The plain columns in the select list of a subquery that the join compares with a column of the driver. */
+    /** Returns the columns in a subquery's select list that the join equates with a column of the chunked table. */
     private List<Span> joinedItems(Source source, Query inner, String driverColumn) {
         List<Span> joined = new ArrayList<>();
         for (Span item : inner.items(new Span(inner.verb + 1, inner.find(inner.verb, inner.where, "FROM")))) {
@@ -242,11 +246,11 @@ final class Joins {
     }
 
     /**
-     * Limits a grouped subquery to the groups of the chunk, if it is joined to the driver's key by a column that it
-     * groups by. Otherwise, the database would compute all groups again for each chunk.
+     * Restricts a {@code GROUP BY} subquery to the chunk's keys, if the subquery is joined to the chunked table's key
+     * by a grouping column. Otherwise the database would compute all groups again for each chunk.
      */
     Template withGroupsOfChunk() {
-        // MySQL can group texts by another collation than it compares them with.
+        // MySQL can group a text column by one collation and join it by another, so only integer keys are safe there.
         if (!key.isUnique() || key.names().size() != 1 || !(sql.isPostgres() || key.isWholeNumber())) {
             return sql;
         }
@@ -270,7 +274,10 @@ final class Joins {
         return limited;
     }
 
-    /** MySQL does not turn {@code IN} into a join within the subquery of an {@code UPDATE}, but it uses a range. */
+    /**
+     * Builds the condition that a column's value is a key of the chunk. MySQL gets {@code BETWEEN}, because it uses no
+     * index for {@code IN (SELECT …)} within the subquery of an {@code UPDATE}.
+     */
     private String isInChunk(String column, String keyColumn) {
         String chunkKey = "freno_chunk." + keyColumn;
         String ofChunk = " FROM " + key.table() + " freno_chunk WHERE freno_chunk." + Template.CHUNK + ")";

@@ -13,14 +13,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Refuses the jobs that cannot be done safely on a table without a unique key. What remains is a delete or a move that
- * judges each row by itself, and a copy along an index.
+ * Refuses the jobs that are unsafe on a table without a unique key. Allowed are a delete or a move whose condition does
+ * not depend on the job's own changes, and an {@code INSERT … SELECT} along an index.
  */
 final class KeylessCheck {
-    /** MySQL may read a table of this size again for each chunk of a delete. */
+    /** On MySQL, a table with up to this many rows needs no index: scanning it once for each chunk is acceptable. */
     private static final int SMALL_TABLE = 100_000;
 
-    /** MySQL may read so many rows with one value of an index again for each chunk of a move. */
+    /**
+     * On MySQL, a move accepts an index with up to this many rows per value, since each chunk reads those rows again.
+     */
     private static final int SMALL_GROUP = 10_000;
 
     private static final String ADD_KEY = "Add a primary key, or a unique key whose columns are NOT NULL";
@@ -37,7 +39,12 @@ final class KeylessCheck {
         this.table = plan.key().table();
     }
 
-    /** @throws IllegalArgumentException with the reason, and what would make the job possible */
+    /**
+     * Checks the plan.
+     *
+     * @throws IllegalArgumentException if the job is unsafe; the message names the key or index that would make it
+     *     possible
+     */
     void check() throws SQLException {
         if (Catalog.of(connection, dialect).isView(table)) {
             throw new IllegalArgumentException(
@@ -93,7 +100,9 @@ final class KeylessCheck {
         }
     }
 
-    /** MySQL has no {@code LIMIT} in the form of {@code DELETE} that is meant for several tables. */
+    /**
+     * Refuses MySQL's multi-table {@code DELETE} syntax, which does not allow the {@code LIMIT} that each chunk needs.
+     */
     private void checkLimit() {
         Template delete = plan.statements().get(plan.statements().size() - 1);
         int from = delete.find(0, "FROM");

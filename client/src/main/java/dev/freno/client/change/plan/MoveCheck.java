@@ -23,7 +23,9 @@ import java.util.stream.IntStream;
  * with {@code ON DELETE CASCADE} or a trigger deletes further rows with them.
  */
 final class MoveCheck {
-    /** So many matching rows are examined for children before the job starts. Each chunk examines its own rows. */
+    /**
+     * How many matching rows are checked for child rows before the job starts. Later, each chunk checks its own rows.
+     */
     private static final int EXAMINED_PARENTS = 100_000;
 
     private final Connection connection;
@@ -41,8 +43,10 @@ final class MoveCheck {
     }
 
     /**
+     * Checks the cascades and triggers of a move's source table.
+     *
      * @param from the table with its alias, as the condition names it
-     * @throws IllegalArgumentException if rows would be lost, or if the account cannot see whether they would
+     * @throws IllegalArgumentException if rows would be lost, or if the account cannot see all foreign keys
      */
     Move check(String table, String from, Template condition) throws SQLException {
         checkOwnTable(table);
@@ -74,7 +78,10 @@ final class MoveCheck {
         return new Move(cascades);
     }
 
-    /** The plain statements copy all rows before the first is deleted, so later chunks must find theirs unchanged. */
+    /**
+     * Refuses a move if deleting one row changes other rows of the same table, which a later chunk would then copy in
+     * their changed state.
+     */
     void checkOwnTable(String table) throws SQLException {
         String family = catalog.family(table);
         for (Effect effect : SideEffects.of(dependencies.catalog(), table, Event.DELETE, null)) {
@@ -110,7 +117,7 @@ final class MoveCheck {
         return "SELECT " + String.join(", ", key.parentColumns()) + " FROM " + from + " WHERE (" + where + ")";
     }
 
-    /** The statements that move the children first, from the leaves upwards, if that has the same result. */
+    /** Builds the advice for the error message: the commands that move the child rows first, deepest table first. */
     private String advice(String table, String from, Template condition) throws SQLException {
         Set<String> children = new LinkedHashSet<>();
         List<String> moves = new ArrayList<>();
@@ -134,7 +141,10 @@ final class MoveCheck {
         return "Move the children first. Execute this in the database:\n" + String.join("\n", lines);
     }
 
-    /** Returns false if the foreign keys form a cycle. */
+    /**
+     * Appends a move command for each child table that has affected rows. Returns false if the foreign keys form a
+     * cycle.
+     */
     private boolean addMoves(
             String table, String from, String where, Set<String> path, Set<String> children, List<String> moves)
             throws SQLException {
@@ -155,7 +165,7 @@ final class MoveCheck {
         return true;
     }
 
-    /** For example {@code old_items} for {@code items}, in the same schema. */
+    /** Proposes a name for a table's archive, such as {@code old_items} for {@code items}, in the same schema. */
     private static String archive(String table) {
         return table.replaceFirst("((?:[`\"])(?=[^`\"]*[`\"]$)|(?=[^.`\"]+$))", "$1old_");
     }

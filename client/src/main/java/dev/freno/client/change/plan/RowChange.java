@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code DELETE} or {@code UPDATE} of one table, divided into the change and the condition that selects its rows.
+ * A {@code DELETE} or {@code UPDATE} of one table, split at its {@code WHERE}.
  *
  * <p>Immutable.
  *
@@ -26,8 +26,8 @@ public record RowChange(
     private static final String[] OTHERS = {"ORDER", "LIMIT", "RETURNING", "ONLY", "PARTITION"};
 
     /**
-     * Divides a statement whose {@code {chunk}} limits the only table that it changes. The condition of a {@code
-     * DELETE} with a join becomes a subquery for the keys that the join finds.
+     * Splits a statement that changes only the table to which its {@code {chunk}} applies. A {@code DELETE} with a join
+     * is rewritten to {@code DELETE FROM t WHERE key IN (SELECT …)}.
      *
      * @return null for other statements, such as an {@code UPDATE} with a join
      */
@@ -57,7 +57,10 @@ public record RowChange(
         return isDelete ? new RowChange(verb + " FROM " + key.table(), key.table(), "", keys, null) : null;
     }
 
-    /** The tables of a {@code DELETE} or {@code UPDATE} as a {@code SELECT} names them. */
+    /**
+     * Converts the tables of a {@code DELETE} or {@code UPDATE} into the {@code FROM} clause of an equivalent {@code
+     * SELECT}.
+     */
     public static String from(Template statement) {
         int first = statement.tables().get(0).at();
         int end = statement.find(first, statement.is(0, "DELETE") ? "WHERE" : "SET");

@@ -13,18 +13,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a change to one table changes besides, through foreign keys, triggers and the routines that triggers call.
+ * Finds the indirect changes of a statement: those made by foreign key actions, by triggers, and by the routines that
+ * triggers call.
  *
  * <p>Confined to a thread.
  */
 final class SideEffects {
     /**
-     * A change that follows from the job's statement.
+     * A change to a table that results from the job's statement.
      *
-     * @param family that of the changed table; null if the table is unknown, as with dynamic SQL in a trigger
+     * @param family the changed table's {@link Catalog#family}; null if the table is unknown, as with dynamic SQL in a
+     *     trigger
      * @param columns the columns that an update assigns, in lower case; null if they are unknown
-     * @param cause for messages, such as {@code the trigger count_replies}
-     * @param foreignKey the foreign key that causes the change, if it refers to the job's table; null otherwise
+     * @param cause the origin of the change for messages, such as {@code the trigger count_replies}
+     * @param foreignKey the foreign key that causes the change, if that key refers directly to the job's table;
+     *     otherwise null
      */
     record Effect(
             @Nullable String family,
@@ -48,7 +51,7 @@ final class SideEffects {
     private final Catalog catalog;
     private final List<Effect> effects = new ArrayList<>();
 
-    /** Changes and routines that have been followed: foreign keys and triggers can form cycles. */
+    /** The changes and routines already visited, so that cycles of foreign keys or triggers end the search. */
     private final Set<String> followed = new HashSet<>();
 
     /** Whether the job itself deletes the children of foreign keys without {@code ON DELETE CASCADE}. */
@@ -60,9 +63,9 @@ final class SideEffects {
     }
 
     /**
-     * Finds the effects of a statement.
+     * Finds all changes that cascades and triggers make when rows of a table are inserted, updated or deleted.
      *
-     * @param columns those that an {@code UPDATE} assigns, in lower case; null if they are unknown
+     * @param columns the columns that an {@code UPDATE} assigns, in lower case; null if they are unknown
      */
     static List<Effect> of(Catalog catalog, String table, Event event, @Nullable Set<String> columns)
             throws SQLException {
@@ -78,7 +81,11 @@ final class SideEffects {
         return search.effects;
     }
 
-    /** @param cause the first foreign key or trigger on the way; empty for the job's own statement */
+    /**
+     * Adds the effects of the foreign keys and triggers of one changed table, recursively.
+     *
+     * @param cause the foreign key or trigger that began this chain of changes; empty for the job's own statement
+     */
     private void follow(String table, Event event, @Nullable Set<String> columns, String cause) throws SQLException {
         if (!followed.add(catalog.family(table) + " " + event + " " + columns)) {
             return;

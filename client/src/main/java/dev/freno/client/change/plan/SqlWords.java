@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Searches SQL of any language, such as the body of a trigger, for names. Comments and strings are searched too, so the
- * results can contain too much, which only makes a job more careful.
+ * Finds table, column and function names in SQL text, such as a trigger body, with regular expressions. Comments and
+ * strings are searched too; the resulting false positives only make freno treat a job more cautiously.
  */
 final class SqlWords {
     private static final String PART = "(?:[\\p{L}_][\\p{L}\\w$]*+|\"[^\"\\n]++\"|`[^`\\n]++`)";
@@ -31,7 +31,9 @@ final class SqlWords {
     private static final Pattern READ =
             Pattern.compile("(?is)(?:\\b(?:FROM|JOIN|TABLE|USING|ONLY)\\b|,)(?:\\s|\\()*+(" + NAME + ")");
 
-    /** MySQL can update or delete from any table of a join. */
+    /**
+     * Matches the table list of a multi-table {@code UPDATE} or {@code DELETE}, in which MySQL can change any table.
+     */
     private static final Pattern JOINED_WRITE =
             Pattern.compile("(?is)(?:UPDATE\\s(?:(?!\\bSET\\b)[^;])*?(?:\\bJOIN\\b|,)|DELETE\\s++(?!FROM\\b)"
                     + "|DELETE\\s++FROM\\s++" + NAME + "\\s*+,)(?:(?!\\b(?:SET|WHERE)\\b)[^;])*+");
@@ -53,12 +55,12 @@ final class SqlWords {
             "uuidv7",
             "nextval");
 
-    /** A statement that changes a table. */
+    /** An {@code INSERT}, {@code UPDATE} or {@code DELETE} found in SQL text, with its target table. */
     record Write(String table, Event event) {}
 
     private SqlWords() {}
 
-    /** A name in lower case and without quotes. */
+    /** Normalises an identifier by removing its quotes and converting it to lower case. */
     static String name(String quoted) {
         return quoted.replaceAll("[`\"]", "").toLowerCase(Locale.ROOT);
     }
@@ -67,12 +69,12 @@ final class SqlWords {
         return quoted.stream().map(SqlWords::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** All words and quoted names, as by {@link #name}. */
+    /** Returns all keywords and identifiers in SQL text, in lower case and without quotes. */
     static Set<String> words(String sql) {
         return names(WORD.matcher(sql).results().map(word -> word.group()).toList());
     }
 
-    /** The names that are called like a function or procedure. */
+    /** Returns the names of the functions and procedures that SQL text may call, in lower case. */
     static Set<String> calls(String sql) {
         return names(CALL.matcher(sql)
                 .results()
@@ -80,7 +82,10 @@ final class SqlWords {
                 .toList());
     }
 
-    /** The names that stand where a query names a table, as they are written. */
+    /**
+     * Returns the names that may be tables because they follow {@code FROM}, {@code JOIN} or a comma, as they are
+     * written.
+     */
     static Set<String> reads(String sql) {
         return READ.matcher(sql).results().map(read -> read.group(1)).collect(Collectors.toCollection(TreeSet::new));
     }
@@ -109,7 +114,7 @@ final class SqlWords {
         return writes;
     }
 
-    /** Whether it executes SQL that it puts together at run time. */
+    /** Whether a routine's body contains dynamic SQL ({@code EXECUTE}). */
     static boolean executesText(String source) {
         return EXECUTES_TEXT.matcher(source).find();
     }

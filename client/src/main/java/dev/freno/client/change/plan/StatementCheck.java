@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that statements with {@code {chunk}} have the same result in chunks as they would have at once. The database
- * confirms that the chunk limits them: with a chunk that has no rows, their plan must read nothing. No statement is
- * executed.
+ * Checks that statements with {@code {chunk}} have the same result chunk by chunk as they would have on the whole
+ * table. The statements are only explained, never executed. {@link WholeTableClauses}, {@link ChunkExplainer} and
+ * {@link ReadWriteOverlap} do parts of this check.
  */
 final class StatementCheck {
     /** The tokens before a subquery that only filters the rows of its outer query. */
@@ -50,9 +50,9 @@ final class StatementCheck {
     }
 
     /**
-     * The table that a statement changes.
+     * Returns the table that a statement updates or deletes from.
      *
-     * @throws IllegalArgumentException if it changes none, or several
+     * @throws IllegalArgumentException if the statement changes no table, or several
      */
     static String changed(Template statement) {
         Set<String> changed = statement.parts().stream()
@@ -66,11 +66,13 @@ final class StatementCheck {
     }
 
     /**
-     * Refuses statements that would change other rows in chunks than at once.
+     * Refuses statements that would have another result in chunks than on the whole table.
      *
-     * @return the change, if there is a single {@code DELETE} or {@code UPDATE} of the job's table; otherwise null
-     * @throws IllegalArgumentException with a statement to write instead, if one is known
-     * @throws SQLException if the database refuses a statement
+     * @return the statement split at its {@code WHERE}, if the job is a single {@code DELETE} or {@code UPDATE} of the
+     *     chunked table; otherwise null
+     * @throws IllegalArgumentException if the statements are unsafe; the message proposes a corrected statement if
+     *     possible
+     * @throws SQLException if the database rejects a statement
      */
     @Nullable RowChange check(List<Template> statements) throws SQLException {
         List<Template> parts =
@@ -78,7 +80,8 @@ final class StatementCheck {
         if (parts.isEmpty()) {
             throw new IllegalArgumentException("a job needs a statement");
         }
-        // The condition of a move gets a key list if it reads what the job changes.
+        // The condition of a move is not compared with the job's writes here: if they overlap, the move gets a key
+        // list.
         boolean isMove = statements.size() == 2
                 && RowChange.isMove(statements.get(0), statements.get(1))
                 && new Query(statements.get(1), 0).sources.size() == 1
@@ -163,7 +166,10 @@ final class StatementCheck {
         return open < 0 || part.chunks().stream().anyMatch(chunk -> chunk > open && chunk < part.closing(open));
     }
 
-    /** Advice to move the {@code {chunk}} to the outermost condition. A statement in it has passed all checks. */
+    /**
+     * Builds the advice to move {@code {chunk}} to the outermost {@code WHERE}. A rewritten statement is included only
+     * if it passes all checks.
+     */
     private String proposal(Template part) throws SQLException {
         int where = part.find(0, "WHERE");
         int first = part.chunks().get(0);
@@ -187,7 +193,7 @@ final class StatementCheck {
         return "\nWrite AND {chunk} at the end of the outermost condition, for the table that is changed";
     }
 
-    /** The tables that have a {@code {chunk}}. Each must be the job's table, whose keys the ranges are taken from. */
+    /** Returns the table references to which a {@code {chunk}} applies, and refuses any that is not the job's table. */
     private Set<Use> limited(Template part) throws SQLException {
         Set<Use> limited = new LinkedHashSet<>();
         for (int chunk : part.chunks()) {
@@ -258,7 +264,9 @@ final class StatementCheck {
         }
     }
 
-    /** Refuses a {@code SET} of the key. */
+    /**
+     * Refuses an {@code UPDATE} that assigns a key column: the row could move into a later chunk, and be updated again.
+     */
     void checkKey(Template part) {
         for (int i : part.assigned()) {
             List<String> column = part.name(i);
@@ -275,7 +283,10 @@ final class StatementCheck {
                         || isInFilter(part, part.tokens.get(group).group()));
     }
 
-    /** Whether each row belongs to one chunk, as by {@code order_id IN (SELECT id FROM orders WHERE {chunk})}. */
+    /**
+     * Whether a {@code {chunk}} is in a subquery like {@code order_id IN (SELECT id FROM orders WHERE {chunk})}, which
+     * assigns each outer row to exactly one chunk.
+     */
     private boolean selectsKeysOfChunk(Template part, int chunk) {
         int query = part.query(chunk);
         int group = part.tokens.get(query).group();
@@ -289,7 +300,10 @@ final class StatementCheck {
                 && !isInFilter(part, part.tokens.get(group).group());
     }
 
-    /** Whether a condition calls a volatile function, so that it can match other rows in the next statement. */
+    /**
+     * Whether a statement's condition calls a volatile function such as {@code random()}, so that the same condition
+     * can match other rows in the next statement.
+     */
     private boolean isVolatile(Template part) throws SQLException {
         int all = part.tokens.size();
         int from = Math.min(part.find(0, "WHERE"), part.find(0, "FROM"));

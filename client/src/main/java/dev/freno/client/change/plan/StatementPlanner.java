@@ -20,9 +20,9 @@ final class StatementPlanner {
     private StatementPlanner() {}
 
     /**
-     * Plans the statements.
+     * Checks the statements of a task, and builds their plan.
      *
-     * @throws IllegalArgumentException if they would have another result in chunks
+     * @throws IllegalArgumentException if the statements would have another result in chunks
      */
     static ChangePlan plan(Connection connection, Dialect dialect, Task.Statements task) throws SQLException {
         List<Template> statements = new ArrayList<>();
@@ -97,7 +97,7 @@ final class StatementPlanner {
         }
     }
 
-    /** A statement that changes several tables is listed under the job's table. */
+    /** Returns the table that a statement changes, or the chunked table if the statement changes several. */
     private static String changedOrDriver(Template statement, TableKey key) {
         return statement.changed().size() > 1 ? key.table() : StatementCheck.changed(statement);
     }
@@ -119,7 +119,7 @@ final class StatementPlanner {
         return isSimple ? statement.of(statement.replace(1, 1, target.table())) : statement;
     }
 
-    /** Whether a {@code SET} of PostgreSQL ends with the transaction of a chunk, and changes the meaning of no name. */
+    /** Whether a statement is a PostgreSQL {@code SET LOCAL} that changes neither the search path nor the role. */
     private static boolean isChunkSetting(Template set) {
         return set.syntax.isPostgres
                 && set.is(1, "LOCAL")

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableReads {
     /**
-     * A table that is read.
+     * A table that an expression reads.
      *
-     * @param use where the expression names it; null if a view or function reads it
+     * @param use the table's position in the expression; null if a view or function reads the table
      */
     public record Read(String table, String family, Template.@Nullable Use use) {}
 
@@ -51,7 +51,7 @@ public final class TableReads {
         return found;
     }
 
-    /** A view that is read, without an expression. */
+    /** Finds the base tables behind a view; for an ordinary table, returns that table. */
     static TableReads ofTable(Catalog catalog, String table) throws SQLException {
         TableReads found = new TableReads(catalog);
         found.add(table, null);
@@ -110,27 +110,32 @@ public final class TableReads {
         return reads;
     }
 
-    /** The views whose definition the account may not read. They can read any table. */
+    /**
+     * Returns the views whose definition the account may not read, and which are therefore assumed to read any table.
+     */
     List<String> hiddenViews() {
         return hiddenViews;
     }
 
-    /** A function that can read any table, because its body is hidden or uses dynamic SQL; empty if there is none. */
+    /** Returns the name of a called function whose body is hidden or uses dynamic SQL; empty if there is none. */
     String hiddenFunction() {
         return hiddenFunction;
     }
 
-    /** Whether {@link #tables} has all tables that are read. */
+    /** Whether all tables that the expression reads are known, because no view or function is hidden. */
     public boolean isComplete() {
         return hiddenViews.isEmpty() && hiddenFunction.isEmpty();
     }
 
-    /** Whether a table of this {@link Catalog#family} may be read. */
+    /** Whether the expression may read a table, or one of its partitions, given the table's {@link Catalog#family}. */
     public boolean mayRead(String family) {
         return !isComplete() || reads.stream().anyMatch(read -> read.family().equals(family));
     }
 
-    /** All words in the bodies of the called functions, in lower case. They include each column that a body names. */
+    /**
+     * Returns all words in the bodies of the called functions, in lower case, including the names of the columns that
+     * they read.
+     */
     Set<String> wordsOfFunctions() {
         return wordsOfFunctions;
     }

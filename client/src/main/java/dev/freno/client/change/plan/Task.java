@@ -5,18 +5,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a job is to do with the rows of a table, as its author says it.
+ * A bulk change as the user has specified it, before it is checked against the database.
  *
  * <p>Immutable.
  */
 public sealed interface Task {
-    /** Under which the job is remembered, so that no other one goes on in its place. */
+    /**
+     * Returns the SQL that is stored in the checkpoint, so that a different job with the same name cannot resume this
+     * one.
+     */
     List<String> text();
 
     /**
-     * Deletes the rows for which a condition is true.
+     * Deletes the rows that match a condition.
      *
-     * @param archive the table to which they are copied first; null for none
+     * @param archive the table to which the rows are copied first; null for none
      */
     record Delete(String table, String where, @Nullable String archive) implements Task {
         @Override
@@ -26,7 +29,7 @@ public sealed interface Task {
         }
     }
 
-    /** Changes the rows for which a condition is true. */
+    /** Updates the rows that match a condition. */
     record Update(String table, String set, String where) implements Task {
         @Override
         public List<String> text() {
@@ -35,9 +38,9 @@ public sealed interface Task {
     }
 
     /**
-     * Executes statements in which {@code {chunk}} stands for the condition that limits them to the rows of one chunk.
+     * Executes statements in which {@code {chunk}} is a placeholder for the key range of the current chunk.
      *
-     * @param table the one that is walked along; null for the one that the last statement changes
+     * @param table the table that is split into chunks; null for the table that the last statement changes
      */
     record Statements(@Nullable String table, List<String> text) implements Task {
         public Statements {

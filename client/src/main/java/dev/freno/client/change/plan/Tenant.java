@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Finds out whether the same statement means other rows for another session, as it does under row level security. The
- * jobs of two tenants then need two checkpoints. Otherwise any role can resume a job that another role has started.
+ * Detects statements whose rows depend on the session's role or settings, as under row level security. Each tenant then
+ * needs its own checkpoint. For other statements, any role can resume a job that another role has started.
  */
 public final class Tenant {
     private static final String POLICIES = """
@@ -26,7 +26,9 @@ public final class Tenant {
 
     private Tenant() {}
 
-    /** The role and the settings on which the job's rows depend; empty if they depend on none. */
+    /**
+     * Returns the role and the values of the settings on which the job's rows depend; empty if they depend on neither.
+     */
     public static String of(Connection connection, Dialect dialect, ChangePlan plan) throws SQLException {
         ChangePlan.Matching matching = plan.matching();
         String condition = matching == null ? plan.statements().toString() : matching.where();

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides whether an {@code UPDATE} reads, from other rows of its own table, only columns that it does not change, as
- * in {@code UPDATE t SET parent_name = p.name FROM t p WHERE p.id = t.parent}. In case of doubt, it says no.
+ * Decides whether an {@code UPDATE} with a self-join reads only columns that it does not change from the other rows, as
+ * in {@code UPDATE t SET parent_name = p.name FROM t p WHERE p.id = t.parent}. In case of doubt, the result is false.
  */
 final class UnchangedColumns {
-    /** The columns that the server changes by itself, and an empty name for each trigger, which can change any. */
+    /** Selects a table's generated columns, and an empty name for each update trigger, which can change any column. */
     private static final String IMPLICIT_CHANGES = """
             SELECT '' FROM pg_trigger WHERE tgrelid = to_regclass(?) AND NOT tgisinternal AND tgtype & 16 <> 0
             UNION ALL SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?) AND attgenerated <> ''""";
@@ -74,7 +74,7 @@ final class UnchangedColumns {
         return true;
     }
 
-    /** In lower case. */
+    /** Returns the columns that the update can change, in lower case. An empty name stands for any column. */
     private Set<String> changedColumns(String table) throws SQLException {
         Set<String> changed = new HashSet<>();
         for (String column :
@@ -111,7 +111,7 @@ final class UnchangedColumns {
             return isChanged && isQualifier(name.get(name.size() - 2), otherRows);
         }
         boolean isOfTarget = update.sources.size() == 1 && sql.query(token) == update.verb;
-        // PostgreSQL takes the name of a table as the value of its whole row.
+        // In PostgreSQL, a bare table alias in an expression reads the whole row, including the changed columns.
         return (isChanged && !isOfTarget) || (sql.isPostgres() && isQualifier(name.get(0), otherRows));
     }
 

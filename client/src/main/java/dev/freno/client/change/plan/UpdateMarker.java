@@ -35,7 +35,10 @@ public final class UpdateMarker {
 
     private UpdateMarker() {}
 
-    /** Returns the qualifying conjuncts, joined by {@code AND}; empty if there are none. */
+    /**
+     * Returns the terms of the condition that have the same value for all updated rows, joined by {@code AND}; empty if
+     * there are none.
+     */
     public static String condition(ChangePlan plan) {
         Matching matching = plan.matching();
         if (matching == null || matching.isGone() || !matching.analysis().isStable()) {
@@ -55,7 +58,10 @@ public final class UpdateMarker {
                 .collect(Collectors.joining(" AND "));
     }
 
-    /** Whether a column gets the same value in all rows, as far as the conjunct {@code tested} can distinguish. */
+    /**
+     * Whether an {@code UPDATE} assigns one value to a column in all rows. Random values count as one value if {@code
+     * tested} is {@code IS NULL}.
+     */
     private static boolean getsOneValue(Template update, String column, Template tested, List<Template> conjuncts) {
         // With WHERE n = 0, even SET n = n + 1 assigns a constant.
         Set<String> constants =

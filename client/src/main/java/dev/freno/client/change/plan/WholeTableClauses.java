@@ -27,7 +27,10 @@ final class WholeTableClauses {
             Pattern.compile("(?i)ANY_VALUE|AVG|\\w*AGG|(BIT|BOOL)_(AND|OR|XOR)|CORR|COUNT|COVAR_\\w+|EVERY|GROUP_CONCAT"
                     + "|MAX|MIN|MODE|PERCENTILE_\\w+|REGR_\\w+|ST_COLLECT|STD\\w*|SUM|VAR\\w*");
 
-    /** An upsert that adds the new sums to the stored ones, so that the sums of the chunks add up. */
+    /**
+     * Matches an upsert like {@code SET n = n + EXCLUDED.n}, with which the sums of all chunks add up to the correct
+     * total.
+     */
     private static final Pattern ADDING_UPSERT = Pattern.compile("(?i).*(?:ONDUPLICATEKEYUPDATE|DOUPDATESET)"
             + "(?:(\\w+)=(?:(?:\\w+\\.)?\\1\\+(?:VALUES\\(\\1\\)|EXCLUDED\\.\\1)"
             + "|(?:VALUES\\(\\1\\)|EXCLUDED\\.\\1)\\+(?!EXCLUDED)(?:\\w+\\.)?\\1)(?:,|$))+");
@@ -56,8 +59,8 @@ final class WholeTableClauses {
     }
 
     /**
-     * Whether a token is in the query with the {@code {chunk}}, or in a query around it. After {@code WITH}, each query
-     * can read the chunk's rows, except the subqueries of the chunk's own query.
+     * Whether a token belongs to the query that contains {@code {chunk}}, or to an enclosing query. In a statement with
+     * {@code WITH}, all queries count, except for the subqueries of the query with {@code {chunk}}.
      */
     private static boolean isAroundChunk(Template part, int i) {
         int query = part.query(i);
@@ -71,7 +74,10 @@ final class WholeTableClauses {
                         .anyMatch(verb -> verb == query);
     }
 
-    /** Whether a word belongs to the grouping of a query in which each group is one row of the chunk. */
+    /**
+     * Whether a grouping keyword or aggregate is harmless because its query groups by the chunked table's key, so that
+     * no group spans two chunks.
+     */
     private static boolean isOfGroupsByKey(Template part, int i, TableKey key) {
         int chunk = part.chunks().get(0);
         boolean isGrouping = part.isKeyword(i, Set.of("GROUP", "HAVING"))

@@ -48,14 +48,14 @@ final class ChunkExplainer {
      *
      * @param chunk the index of one {@code {chunk}} that is replaced by {@code TRUE} instead; -1 for none
      */
-    boolean readsRows(Template part, int chunk) throws SQLException {
+    boolean readsRows(Template statement, int chunk) throws SQLException {
         AtomicInteger next = new AtomicInteger();
         // The key's columns are named so that the database reports an ambiguous or unknown one.
-        String sql = part.with(alias -> key.of(alias).names().stream()
+        String sql = statement.with(alias -> key.of(alias).names().stream()
                 .map(name -> name + " = " + name)
                 .collect(Collectors.joining(
                         " AND ", next.getAndIncrement() == chunk ? "(TRUE OR " : "(FALSE AND ", ")")));
-        if (part.syntax.isPostgres) {
+        if (statement.syntax.isPostgres) {
             String plan = Sql.text(connection, "EXPLAIN (VERBOSE, COSTS OFF, FORMAT XML) " + sql);
             try {
                 return XPathFactory.newInstance()
@@ -71,7 +71,7 @@ final class ChunkExplainer {
         }
         // MariaDB reports "Impossible WHERE" for a condition with a subquery only in a SELECT, so a SELECT is
         // explained.
-        Template full = part.of(sql);
+        Template full = statement.of(sql);
         int where = full.find(0, "WHERE");
         boolean isChange = (full.is(0, "DELETE") || full.is(0, "UPDATE")) && where < full.tokens.size();
         String query = isChange

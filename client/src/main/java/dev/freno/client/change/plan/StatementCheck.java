@@ -76,7 +76,7 @@ final class StatementCheck {
      */
     @Nullable RowChange check(List<Template> statements) throws SQLException {
         List<Template> parts =
-                statements.stream().filter(part -> !part.is(0, "SET")).toList();
+                statements.stream().filter(statement -> !statement.is(0, "SET")).toList();
         if (parts.isEmpty()) {
             throw new IllegalArgumentException("a job needs a statement");
         }
@@ -90,29 +90,29 @@ final class StatementCheck {
         RowChange rows = null;
         int volatileStatements = 0;
         ReadWriteOverlap overlap = new ReadWriteOverlap(tables);
-        for (Template part : parts) {
-            checkLimit(part);
-            Set<Use> limited = limited(part);
-            Joins joins = Joins.of(connection, dialect, part, key);
+        for (Template statement : parts) {
+            checkLimit(statement);
+            Set<Use> limited = limited(statement);
+            Joins joins = Joins.of(connection, dialect, statement, key);
             if (joins != null && joins.changesSeveralTables()) {
-                checkSeveralTargets(part, joins);
+                checkSeveralTargets(statement, joins);
             } else {
-                checkOnce(part, limited);
+                checkOnce(statement, limited);
             }
-            volatileStatements += parts.size() > 1 && isVolatile(part) ? 1 : 0;
-            rows = statements.size() == 1 && part.changed().equals(limited) ? RowChange.of(part, key) : null;
+            volatileStatements += parts.size() > 1 && isVolatile(statement) ? 1 : 0;
+            rows = statements.size() == 1 && statement.changed().equals(limited) ? RowChange.of(statement, key) : null;
             if (rows == null) {
-                overlap.addWrites(part);
-                int end = isMove ? part.find(0, "WHERE") : part.tokens.size();
-                overlap.addFunctionReads(part.text(0, end));
-                for (Use use : tablesOutsideOfChunk(part, limited)) {
+                overlap.addWrites(statement);
+                int end = isMove ? statement.find(0, "WHERE") : statement.tokens.size();
+                overlap.addFunctionReads(statement.text(0, end));
+                for (Use use : tablesOutsideOfChunk(statement, limited)) {
                     if (use.at() < end
                             && (parts.size() > 1 || joins == null || !joins.isUnaffectedByEarlierChunks(use))) {
                         overlap.addTableRead(use.table());
                     }
                 }
                 if (!isMove) {
-                    overlap.addConditionReads(part, limited);
+                    overlap.addConditionReads(statement, limited);
                 }
             }
         }
@@ -126,60 +126,64 @@ final class StatementCheck {
     }
 
     /** The tables of which a statement can read rows that belong to other chunks. */
-    private List<Use> tablesOutsideOfChunk(Template part, Set<Use> limited) {
-        Set<Use> changed = part.changed();
-        return part.tables().stream()
-                .filter(use -> !changed.contains(use) && !limited.contains(use) && !part.is(use.at() - 1, "INTO"))
-                .filter(use -> part.chunks().stream()
-                        .noneMatch(i -> selectsKeysOfChunk(part, i) && part.query(part.query(i)) == use.query()))
+    private List<Use> tablesOutsideOfChunk(Template statement, Set<Use> limited) {
+        Set<Use> changed = statement.changed();
+        return statement.tables().stream()
+                .filter(use -> !changed.contains(use) && !limited.contains(use) && !statement.is(use.at() - 1, "INTO"))
+                .filter(use -> statement.chunks().stream()
+                        .noneMatch(i ->
+                                selectsKeysOfChunk(statement, i) && statement.query(statement.query(i)) == use.query()))
                 .toList();
     }
 
-    private void checkLimit(Template part) throws SQLException {
-        int chunks = part.chunks().size();
+    private void checkLimit(Template statement) throws SQLException {
+        int chunks = statement.chunks().size();
         if (chunks == 0) {
-            throw refusal(part, "without {chunk} this would change all rows at once");
+            throw refusal(statement, "without {chunk} this would change all rows at once");
         }
-        WholeTableClauses.check(part, key);
+        WholeTableClauses.check(statement, key);
         ChunkExplainer explainer = new ChunkExplainer(connection, dialect, key);
-        if (explainer.readsRows(part, -1)) {
-            throw refusal(part + proposal(part), "this would change rows outside of the chunk");
+        if (explainer.readsRows(statement, -1)) {
+            throw refusal(statement + proposal(statement), "this would change rows outside of the chunk");
         }
         // A branch that reads no table, such as SELECT 0, 'unknown', leaves no trace in the query plan.
-        long unions = IntStream.range(0, part.tokens.size())
-                .filter(i -> part.isKeyword(i, Set.of("UNION"))
-                        && enclosesChunk(part, part.tokens.get(i).group()))
+        long unions = IntStream.range(0, statement.tokens.size())
+                .filter(i -> statement.isKeyword(i, Set.of("UNION"))
+                        && enclosesChunk(statement, statement.tokens.get(i).group()))
                 .count();
         if (unions >= chunks) {
             throw refusal(
-                    part, "a branch of the UNION would be repeated in each chunk. Make it a statement of its own");
+                    statement, "a branch of the UNION would be repeated in each chunk. Make it a statement of its own");
         }
         for (int i = 0; chunks > 1 && i < chunks; i++) {
-            if (!explainer.readsRows(part, i)) {
-                throw refusal(part, "write {chunk} only once, since related rows can be in different chunks");
+            if (!explainer.readsRows(statement, i)) {
+                throw refusal(statement, "write {chunk} only once, since related rows can be in different chunks");
             }
         }
     }
 
     /** Whether a {@code {chunk}} is within a pair of parentheses; -1 stands for the whole statement. */
-    private static boolean enclosesChunk(Template part, int open) {
-        return open < 0 || part.chunks().stream().anyMatch(chunk -> chunk > open && chunk < part.closing(open));
+    private static boolean enclosesChunk(Template statement, int open) {
+        return open < 0
+                || statement.chunks().stream().anyMatch(chunk -> chunk > open && chunk < statement.closing(open));
     }
 
     /**
      * Builds the advice to move {@code {chunk}} to the outermost {@code WHERE}. A rewritten statement is included only
      * if it passes all checks.
      */
-    private String proposal(Template part) throws SQLException {
-        int where = part.find(0, "WHERE");
-        int first = part.chunks().get(0);
-        if (!isCheckingProposal && first > where && part.find(where, AFTER_WHERE) == part.tokens.size()) {
-            String condition = part.of(part.text(where + 1, part.tokens.size()))
+    private String proposal(Template statement) throws SQLException {
+        int where = statement.find(0, "WHERE");
+        int first = statement.chunks().get(0);
+        if (!isCheckingProposal && first > where && statement.find(where, AFTER_WHERE) == statement.tokens.size()) {
+            String condition = statement
+                    .of(statement.text(where + 1, statement.tokens.size()))
                     .with(alias -> "\0")
                     .replaceAll("(?i) ?AND +\0|\0 +AND ", "")
                     .replace("\0", "TRUE");
-            String chunk = part.query(first) == 0 ? part.tokens.get(first).text() : Template.CHUNK;
-            Template other = part.of(part.text(0, where) + " WHERE (" + condition + ") AND " + chunk);
+            String chunk =
+                    statement.query(first) == 0 ? statement.tokens.get(first).text() : Template.CHUNK;
+            Template other = statement.of(statement.text(0, where) + " WHERE (" + condition + ") AND " + chunk);
             isCheckingProposal = true;
             try {
                 check(List.of(other));
@@ -194,11 +198,12 @@ final class StatementCheck {
     }
 
     /** Returns the table references to which a {@code {chunk}} applies, and refuses any that is not the job's table. */
-    private Set<Use> limited(Template part) throws SQLException {
+    private Set<Use> limited(Template statement) throws SQLException {
         Set<Use> limited = new LinkedHashSet<>();
-        for (int chunk : part.chunks()) {
-            List<String> alias = part.of(part.tokens.get(chunk).alias()).name(0);
-            List<Use> named = part.named(chunk, alias.isEmpty() ? "" : alias.get(alias.size() - 1));
+        for (int chunk : statement.chunks()) {
+            List<String> alias =
+                    statement.of(statement.tokens.get(chunk).alias()).name(0);
+            List<Use> named = statement.named(chunk, alias.isEmpty() ? "" : alias.get(alias.size() - 1));
             Use own = null;
             for (Use use : named) {
                 own = own == null && isOwn(use) ? use : own;
@@ -206,14 +211,14 @@ final class StatementCheck {
             if (own == null) {
                 String other = named.isEmpty() ? "a query" : named.get(0).table();
                 String where = "{chunk} is of " + other + ", but the job goes along " + table;
-                throw refusal(part + proposal(part), where + ". Write that table's {chunk}, or add --table");
+                throw refusal(statement + proposal(statement), where + ". Write that table's {chunk}, or add --table");
             }
             limited.add(own);
             int place = own.at();
-            if (IntStream.range(own.query(), part.tokens.size())
-                    .filter(i -> part.is(i + 1, "JOIN") || part.is(i + 1, "OUTER"))
-                    .anyMatch(i -> part.is(i, "FULL") || part.is(i, i < place ? "LEFT" : "RIGHT"))) {
-                throw refusal(part, "write JOIN, since rows that have none in " + table + " would be in no chunk");
+            if (IntStream.range(own.query(), statement.tokens.size())
+                    .filter(i -> statement.is(i + 1, "JOIN") || statement.is(i + 1, "OUTER"))
+                    .anyMatch(i -> statement.is(i, "FULL") || statement.is(i, i < place ? "LEFT" : "RIGHT"))) {
+                throw refusal(statement, "write JOIN, since rows that have none in " + table + " would be in no chunk");
             }
         }
         return limited;
@@ -224,41 +229,46 @@ final class StatementCheck {
     }
 
     /** Refuses a statement that would change or copy a row twice: in two chunks, or again after its key has changed. */
-    private void checkOnce(Template part, Set<Use> limited) throws SQLException {
-        boolean selectsKeysOfChunk = part.chunks().stream().allMatch(chunk -> selectsKeysOfChunk(part, chunk));
-        for (Use use : part.changed()) {
+    private void checkOnce(Template statement, Set<Use> limited) throws SQLException {
+        boolean selectsKeysOfChunk =
+                statement.chunks().stream().allMatch(chunk -> selectsKeysOfChunk(statement, chunk));
+        for (Use use : statement.changed()) {
             if (isOwn(use) && !limited.contains(use)) {
-                throw refusal(part + proposal(part), "the changed rows of " + table + " need their own {chunk}");
+                throw refusal(
+                        statement + proposal(statement), "the changed rows of " + table + " need their own {chunk}");
             }
-            if (isOwn(use) && !part.is(use.query(), "DELETE")) {
-                checkKey(part);
+            if (isOwn(use) && !statement.is(use.query(), "DELETE")) {
+                checkKey(statement);
             }
-            if (!isOwn(use) && !part.is(use.query(), "DELETE") && !selectsKeysOfChunk) {
+            if (!isOwn(use) && !statement.is(use.query(), "DELETE") && !selectsKeysOfChunk) {
                 String other = use.table();
                 throw refusal(
-                        part, "rows of " + other + " can be in several chunks of " + table + ": use --table " + other);
+                        statement,
+                        "rows of " + other + " can be in several chunks of " + table + ": use --table " + other);
             }
         }
-        for (Use use : part.tables()) {
-            if (part.is(use.at() - 1, "INTO") && !part.is(use.query(), "MERGE") && isOwn(use)) {
-                throw refusal(part, "this would copy the new rows of " + table + " again. Use another table first");
+        for (Use use : statement.tables()) {
+            if (statement.is(use.at() - 1, "INTO") && !statement.is(use.query(), "MERGE") && isOwn(use)) {
+                throw refusal(
+                        statement, "this would copy the new rows of " + table + " again. Use another table first");
             }
         }
-        if (part.changed().isEmpty()
+        if (statement.changed().isEmpty()
                 && !selectsKeysOfChunk
-                && part.chunks().stream()
-                        .anyMatch(i -> isInFilter(part, part.tokens.get(i).group()))) {
-            throw refusal(part, "a row can be copied once for each chunk of " + table + ". Write its own {chunk}");
+                && statement.chunks().stream()
+                        .anyMatch(i ->
+                                isInFilter(statement, statement.tokens.get(i).group()))) {
+            throw refusal(statement, "a row can be copied once for each chunk of " + table + ". Write its own {chunk}");
         }
     }
 
-    private void checkSeveralTargets(Template part, Joins joins) throws SQLException {
-        if (part.is(0, "UPDATE")) {
-            checkKey(part);
+    private void checkSeveralTargets(Template statement, Joins joins) throws SQLException {
+        if (statement.is(0, "UPDATE")) {
+            checkKey(statement);
         }
         if (!joins.hasEachTargetInOneChunk()) {
             throw refusal(
-                    part,
+                    statement,
                     "a row that this statement changes can be joined to several rows of " + table
                             + ", which would be in different chunks");
         }
@@ -267,54 +277,61 @@ final class StatementCheck {
     /**
      * Refuses an {@code UPDATE} that assigns a key column: the row could move into a later chunk, and be updated again.
      */
-    void checkKey(Template part) {
-        for (int i : part.assigned()) {
-            List<String> column = part.name(i);
-            String name = column.isEmpty() ? "" : column.get(part.syntax.isPostgres ? 0 : column.size() - 1);
-            if (key.names().stream().anyMatch(own -> part.of(own).name(0).get(0).equalsIgnoreCase(name))) {
-                throw refusal(part, "a row could be changed twice, since the job goes along " + table + " by " + name);
+    void checkKey(Template statement) {
+        for (int i : statement.assigned()) {
+            List<String> column = statement.name(i);
+            String name = column.isEmpty() ? "" : column.get(statement.syntax.isPostgres ? 0 : column.size() - 1);
+            if (key.names().stream()
+                    .anyMatch(own -> statement.of(own).name(0).get(0).equalsIgnoreCase(name))) {
+                throw refusal(
+                        statement, "a row could be changed twice, since the job goes along " + table + " by " + name);
             }
         }
     }
 
-    private static boolean isInFilter(Template part, int group) {
+    private static boolean isInFilter(Template statement, int group) {
         return group > 0
-                && (FILTERS.contains(part.tokens.get(group - 1).text().toUpperCase(Locale.ROOT))
-                        || isInFilter(part, part.tokens.get(group).group()));
+                && (FILTERS.contains(statement.tokens.get(group - 1).text().toUpperCase(Locale.ROOT))
+                        || isInFilter(statement, statement.tokens.get(group).group()));
     }
 
     /**
      * Whether a {@code {chunk}} is in a subquery like {@code order_id IN (SELECT id FROM orders WHERE {chunk})}, which
      * assigns each outer row to exactly one chunk.
      */
-    private boolean selectsKeysOfChunk(Template part, int chunk) {
-        int query = part.query(chunk);
-        int group = part.tokens.get(query).group();
-        int column = query + 2 * part.name(query + 1).size() - 1;
+    private boolean selectsKeysOfChunk(Template statement, int chunk) {
+        int query = statement.query(chunk);
+        int group = statement.tokens.get(query).group();
+        int column = query + 2 * statement.name(query + 1).size() - 1;
         return group > 0
-                && part.is(group - 1, "IN")
+                && statement.is(group - 1, "IN")
                 && key.names().size() == 1
-                && part.is(column + 1, "FROM")
-                && part.tables().stream().filter(use -> use.query() == query).count() == 1
-                && part.name(column).equals(part.of(key.names().get(0)).name(0))
-                && !isInFilter(part, part.tokens.get(group).group());
+                && statement.is(column + 1, "FROM")
+                && statement.tables().stream()
+                                .filter(use -> use.query() == query)
+                                .count()
+                        == 1
+                && statement
+                        .name(column)
+                        .equals(statement.of(key.names().get(0)).name(0))
+                && !isInFilter(statement, statement.tokens.get(group).group());
     }
 
     /**
      * Whether a statement's condition calls a volatile function such as {@code random()}, so that the same condition
      * can match other rows in the next statement.
      */
-    private boolean isVolatile(Template part) throws SQLException {
-        int all = part.tokens.size();
-        int from = Math.min(part.find(0, "WHERE"), part.find(0, "FROM"));
-        if (part.syntax.isPostgres) {
+    private boolean isVolatile(Template statement) throws SQLException {
+        int all = statement.tokens.size();
+        int from = Math.min(statement.find(0, "WHERE"), statement.find(0, "FROM"));
+        if (statement.syntax.isPostgres) {
             Stream<String> calls = IntStream.range(from, all)
-                    .filter(i -> part.is(i + 1, "("))
-                    .mapToObj(i -> part.tokens.get(i).text());
+                    .filter(i -> statement.is(i + 1, "("))
+                    .mapToObj(i -> statement.tokens.get(i).text());
             return !tables.function(calls, "provolatile = 'v' OR proname = 'statement_timestamp'")
                     .isEmpty();
         }
-        return IntStream.range(from, all).anyMatch(i -> part.isKeyword(i, CHANCE) && part.is(i + 1, "("));
+        return IntStream.range(from, all).anyMatch(i -> statement.isKeyword(i, CHANCE) && statement.is(i + 1, "("));
     }
 
     static IllegalArgumentException refusal(Object statement, String reason) {

@@ -38,39 +38,42 @@ final class WholeTableClauses {
     private WholeTableClauses() {}
 
     /** Refuses a statement that applies such a clause to the rows of its chunk. */
-    static void check(Template part, TableKey key) {
-        List<String> whole = IntStream.range(0, part.tokens.size())
-                .filter(i -> needsWholeTable(part, i) && isAroundChunk(part, i) && !isOfGroupsByKey(part, i, key))
-                .mapToObj(i -> part.tokens.get(i).text().toUpperCase(Locale.ROOT))
+    static void check(Template statement, TableKey key) {
+        List<String> whole = IntStream.range(0, statement.tokens.size())
+                .filter(i -> needsWholeTable(statement, i)
+                        && isAroundChunk(statement, i)
+                        && !isOfGroupsByKey(statement, i, key))
+                .mapToObj(i -> statement.tokens.get(i).text().toUpperCase(Locale.ROOT))
                 .toList();
-        if (!whole.isEmpty() && !addsUp(part)) {
+        if (!whole.isEmpty() && !addsUp(statement)) {
             String why = LIMITS.contains(whole.get(0))
                     ? " would leave out rows of the chunk. Remove it"
                     : " would return something else for a chunk than for the whole table";
-            throw StatementCheck.refusal(part, whole.get(0) + why);
+            throw StatementCheck.refusal(statement, whole.get(0) + why);
         }
     }
 
-    static boolean needsWholeTable(Template part, int i) {
-        return (part.isKeyword(i, WHOLE) && !(part.is(i, "UNION") && part.is(i + 1, "ALL")))
-                || (part.isKeyword(i, LIMITS) && (!part.is(i, "SKIP") || part.is(i + 1, "LOCKED")))
-                || (part.is(i + 1, "(")
-                        && AGGREGATE.matcher(part.tokens.get(i).text()).matches());
+    static boolean needsWholeTable(Template statement, int i) {
+        return (statement.isKeyword(i, WHOLE) && !(statement.is(i, "UNION") && statement.is(i + 1, "ALL")))
+                || (statement.isKeyword(i, LIMITS) && (!statement.is(i, "SKIP") || statement.is(i + 1, "LOCKED")))
+                || (statement.is(i + 1, "(")
+                        && AGGREGATE.matcher(statement.tokens.get(i).text()).matches());
     }
 
     /**
      * Whether a token belongs to the query that contains {@code {chunk}}, or to an enclosing query. In a statement with
      * {@code WITH}, all queries count, except for the subqueries of the query with {@code {chunk}}.
      */
-    private static boolean isAroundChunk(Template part, int i) {
-        int query = part.query(i);
-        int first = part.query(part.chunks().get(0));
-        boolean isInSubquery = part.chunks().size() == 1
+    private static boolean isAroundChunk(Template statement, int i) {
+        int query = statement.query(i);
+        int first = statement.query(statement.chunks().get(0));
+        boolean isInSubquery = statement.chunks().size() == 1
                 && query > first
-                && IntStream.iterate(query, verb -> verb >= 0, part::query).anyMatch(verb -> verb == first);
-        return (part.find(0, "WITH") < part.tokens.size() && !isInSubquery)
-                || part.chunks().stream()
-                        .flatMapToInt(chunk -> IntStream.iterate(part.query(chunk), verb -> verb >= 0, part::query))
+                && IntStream.iterate(query, verb -> verb >= 0, statement::query).anyMatch(verb -> verb == first);
+        return (statement.find(0, "WITH") < statement.tokens.size() && !isInSubquery)
+                || statement.chunks().stream()
+                        .flatMapToInt(
+                                chunk -> IntStream.iterate(statement.query(chunk), verb -> verb >= 0, statement::query))
                         .anyMatch(verb -> verb == query);
     }
 
@@ -78,27 +81,27 @@ final class WholeTableClauses {
      * Whether a grouping keyword or aggregate is harmless because its query groups by the chunked table's key, so that
      * no group spans two chunks.
      */
-    private static boolean isOfGroupsByKey(Template part, int i, TableKey key) {
-        int chunk = part.chunks().get(0);
-        boolean isGrouping = part.isKeyword(i, Set.of("GROUP", "HAVING"))
-                || (part.is(i + 1, "(")
-                        && AGGREGATE.matcher(part.text(i, i + 1)).matches())
-                || (part.is(i, "DISTINCT") && part.is(i - 1, "("));
+    private static boolean isOfGroupsByKey(Template statement, int i, TableKey key) {
+        int chunk = statement.chunks().get(0);
+        boolean isGrouping = statement.isKeyword(i, Set.of("GROUP", "HAVING"))
+                || (statement.is(i + 1, "(")
+                        && AGGREGATE.matcher(statement.text(i, i + 1)).matches())
+                || (statement.is(i, "DISTINCT") && statement.is(i - 1, "("));
         if (!isGrouping
                 || !key.isUnique()
-                || !part.is(part.query(i), "SELECT")
-                || part.query(i) != part.query(chunk)
-                || part.has(Set.of("ROLLUP", "CUBE", "GROUPING"))) {
+                || !statement.is(statement.query(i), "SELECT")
+                || statement.query(i) != statement.query(chunk)
+                || statement.has(Set.of("ROLLUP", "CUBE", "GROUPING"))) {
             return false;
         }
-        Query query = new Query(part, part.query(i));
+        Query query = new Query(statement, statement.query(i));
         Query.Span list = new Query.Span(query.tail + 2, query.find(query.tail, query.end, "HAVING", "ORDER", "ON"));
-        List<String> groups = !part.is(query.tail, "GROUP")
+        List<String> groups = !statement.is(query.tail, "GROUP")
                 ? List.of()
                 : query.items(list).stream()
-                        .map(group -> comparable(part.text(group.start(), group.end())))
+                        .map(group -> comparable(statement.text(group.start(), group.end())))
                         .toList();
-        return key.of(part.tokens.get(chunk).alias()).names().stream()
+        return key.of(statement.tokens.get(chunk).alias()).names().stream()
                 .allMatch(column -> groups.contains(comparable(column)));
     }
 
@@ -106,11 +109,11 @@ final class WholeTableClauses {
         return column.replaceAll("[`\"]", "").toLowerCase(Locale.ROOT);
     }
 
-    private static boolean addsUp(Template part) {
-        String text = part.tokens.stream().map(Token::text).collect(Collectors.joining());
+    private static boolean addsUp(Template statement) {
+        String text = statement.tokens.stream().map(Token::text).collect(Collectors.joining());
         return ADDING_UPSERT.matcher(text.replaceAll("[`\"]", "")).matches()
-                && IntStream.range(0, part.tokens.size())
-                        .noneMatch(
-                                i -> needsWholeTable(part, i) && !part.isKeyword(i, Set.of("GROUP", "SUM", "COUNT")));
+                && IntStream.range(0, statement.tokens.size())
+                        .noneMatch(i -> needsWholeTable(statement, i)
+                                && !statement.isKeyword(i, Set.of("GROUP", "SUM", "COUNT")));
     }
 }

@@ -163,7 +163,6 @@ record ReplicaListing(Outcome outcome, List<Entry> replicas, String problem) {
                 + (isRefused
                         ? ". Create the account on that replica, and run there: "
                                 + database.grant(source, Right.READ_POSITION)
-                                + ". Or name another account: --replica USER@HOST, or [freno-replica] in ~/.my.cnf"
                                 + ". "
                                 + ReplicaFlag.adviseOtherAccount(
                                         address, database.url().kind())

@@ -500,6 +500,22 @@ class SituationsTest {
         cluster.expectRefused(WRITABLE_RELAY);
     }
 
+    /** One write on the old primary made it the only primary, and checks got 200 although it lacked newer writes. */
+    @Test
+    void splitBrain_whenTheOldPrimaryWritesAfterAQuietTime_isStillReported() {
+        cluster.watch(primary, first, second);
+        primary.shutDown();
+        cluster.pass(1_500);
+        first.stopReplica().takeWrites().write();
+        second.changeSource(first);
+        cluster.pass(1_500);
+        primary.start().setReadOnly(false);
+        cluster.pass(4_000);
+        primary.write();
+        cluster.expectStillRefused();
+        cluster.expectTwoPossiblePrimaries(SPLIT_BRAIN, primary, first);
+    }
+
     @Test
     void splitBrain_whenTheOldPrimaryGoesOnWriting_refusesUntilTheOperatorChooses() {
         second.changeSource(first);

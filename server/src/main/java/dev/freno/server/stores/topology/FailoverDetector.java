@@ -169,8 +169,11 @@ record FailoverDetector(StoreFacts store) {
             if (hasAllOfOther && isCurrent && !store.directReplicasOf(server).isEmpty()) {
                 return Relation.REPLACED;
             }
-            boolean isStillWriting = isInUse(server) ? wroteRecently(server, other) : wroteLast;
-            return hasAllOfOther || isStillWriting ? Relation.RIVAL : Relation.NONE;
+            // A server that has written as a primary stays a rival while it is idle. Otherwise one stray write on the
+            // former source would decide which of the two is the primary.
+            boolean wroteAsPrimary = server.history().localWrites().kind() == LocalWrites.Kind.AS_PRIMARY;
+            boolean mayBePrimary = isInUse(server) ? wroteAsPrimary || wroteRecently(server, other) : wroteLast;
+            return hasAllOfOther || mayBePrimary ? Relation.RIVAL : Relation.NONE;
         }
         return !hasAllOfOther && areBothWriting(server, other) ? Relation.RIVAL : byAge;
     }
